@@ -109,7 +109,7 @@ class InspectCommandTest {
             Map.entry(whole.replace("\"value\":11", "\"value\":12"), "its checksum is wrong"),
             Map.entry(whole + whole, "something follows"),
             Map.entry("", "is no backup"),
-            Map.entry("{\"backup\":3}\n", "in format 3"))) {
+            Map.entry("{\"backup\":4}\n", "in format 4"))) {
       Files.writeString(file, damage.getKey());
       Run run = Run.of("inspect", file.toString());
       assertEquals("1 ", run.exitCode() + " " + run.out());

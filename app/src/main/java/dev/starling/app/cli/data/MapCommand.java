@@ -6,12 +6,18 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.JsonArgument;
 import dev.starling.app.cli.options.JsonOption;
 import dev.starling.app.cli.options.PageOptions;
+import dev.starling.app.cli.text.Printable;
+import dev.starling.app.cli.text.TextTable;
+import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.server.json.PathId;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "map",
@@ -43,7 +49,8 @@ public final class MapCommand extends CommandGroup {
       name = "get",
       description = {
         "Prints all entries of a map, or the value of a key as JSON.",
-        "The table truncates long values, --json does not."
+        "The table truncates long values, --json does not. The table also names the lease that owns an"
+            + " entry; for one key, standard error does."
       })
   static final class Get extends SharedCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
@@ -60,15 +67,57 @@ public final class MapCommand extends CommandGroup {
 
     @Mixin private final PageOptions pages = new PageOptions();
 
+    private TextTable table = new TextTable(Ansi.OFF, "KEY", "VALUE");
+    private boolean hasOwners;
+
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      if (key == null) {
-        printEntries(path(MAPS, name), pages, "KEY", json.isSet());
+      if (key != null) {
+        printValue(api().request("GET", path(MAPS, name, key), new byte[0]));
+      } else if (json.isSet()) {
+        printEntries(path(MAPS, name), pages, "KEY", true);
       } else {
-        out().println(get(path(MAPS, name, key)));
-        out().flush();
+        pages.readAnswers(api(), path(MAPS, name) + "?owners=true", err(), this::printRows);
       }
       return ExitCode.DONE;
+    }
+
+    private void printValue(ApiClient.Response answer) {
+      out().println(answer.body());
+      out().flush();
+      String token = PathId.decode(answer.header("Starling-Owner-Token"));
+      if (!token.isEmpty()) {
+        String lock = PathId.decode(answer.header("Starling-Owner-Lock"));
+        err().println(Printable.of("owned by the lock " + owner(lock, token)));
+        err().flush();
+      }
+    }
+
+    /** The column of owners begins with the first page that has one. */
+    private int printRows(ApiClient.Response page) {
+      // A node of the last release sends bare values.
+      boolean isBare = page.header("Starling-Warning").contains("\"owners\"");
+      if (!isBare && !hasOwners && page.body().valueStream().anyMatch(it -> it.has("owner"))) {
+        hasOwners = true;
+        table = new TextTable(ansi(), "KEY", "VALUE", "OWNER");
+      }
+      page.body()
+          .forEachEntry((each, entry) -> {
+            JsonNode value = isBare ? entry : entry.path("value");
+            JsonNode owner = entry.path("owner");
+            table.row(
+                each,
+                Printable.shorten(value.toString(), MAX_VALUE_CHARS),
+                owner.isMissingNode()
+                    ? "-"
+                    : owner(owner.path("lock").asString(""), owner.path("token").asString("")));
+          });
+      table.printNewRows(out());
+      return page.body().size();
+    }
+
+    private static String owner(String lock, String token) {
+      return lock + " (token " + token + ")";
     }
   }
 

@@ -11,6 +11,7 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
+import dev.starling.server.internal.SavedValues;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.LeafDirectory;
@@ -257,6 +258,11 @@ public final class RecoverCommand extends AppCommand {
       }
     }
     boolean hasCounters = values.keySet().removeIf(key -> Restoration.kind(key).equals("counter"));
+    if (values.entrySet().removeIf(it -> SavedValues.isOwned(it.getKey(), it.getValue()))) {
+      err()
+          .println(
+              "starling recover: owned entries are not restored, because they end with a lease");
+    }
     Restoration restoration = new Restoration(this, client, overwrite);
     Set<OverlayKey> missing = restricted ? restoration.compareAndWrite(values) : Set.of();
     boolean mayMark = restricted || restoration.recover(values);

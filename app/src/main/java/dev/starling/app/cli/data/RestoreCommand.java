@@ -233,7 +233,9 @@ public final class RestoreCommand extends AppCommand {
 
   private void printCounts(JsonNode counts, String what) {
     long leftOut = counts.path("leftOut").asLong(0);
-    String why = only.isEmpty() ? " stay removed" : " had expired";
+    String owned =
+        only.isEmpty() ? " were owned by a lease" : " had expired or were owned by a lease";
+    String why = keepRemovals ? " stay removed" : owned;
     out()
         .println(
             "restored %s %s; %s were there already%s"

@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Base class of commands for the named maps, sets and counters of a running node. */
 abstract class SharedCommand extends AppCommand {
-  private static final int MAX_VALUE_CHARS = 100;
+  static final int MAX_VALUE_CHARS = 100;
 
   @Mixin private final ClientOptions client = new ClientOptions();
 

@@ -61,12 +61,19 @@ public final class PageOptions {
    */
   public void read(ApiClient api, String path, PrintWriter err, ToIntFunction<JsonNode> pages)
       throws NotReachableException, ApiException {
+    readAnswers(api, path, err, page -> pages.applyAsInt(page.body()));
+  }
+
+  /** Same as {@link #read}, with the headers of each page. */
+  public void readAnswers(
+      ApiClient api, String path, PrintWriter err, ToIntFunction<ApiClient.Response> pages)
+      throws NotReachableException, ApiException {
     int left = limit();
     String position = after;
     do {
       String target = path + (path.contains("?") ? "&" : "?") + query(left, position);
       ApiClient.Response page = api.request("GET", target, new byte[0]);
-      left -= pages.applyAsInt(page.body());
+      left -= pages.applyAsInt(page);
       position = Pages.next(page, position);
     } while (position != null && left > 0);
     if (position != null) {

@@ -11,9 +11,13 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.server.internal.BackupGuard;
+import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.ExactJson;
 import dev.starling.server.internal.JsonNames;
+import dev.starling.server.internal.SavedValues;
+import dev.starling.server.json.Json;
 import dev.starling.server.json.JsonValueWriter;
+import dev.starling.server.json.OwnerJson;
 import dev.starling.swarm.Swarm;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,11 +36,11 @@ import java.util.zip.CRC32C;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes a backup in format 2: the live writes of a snapshot with their dots, and its version
- * vector. Needs no copy of the data.
+ * Writes a backup: the live writes of a snapshot with their dots, and its version vector. Needs no
+ * copy of the data.
  */
 public final class BackupWriter {
-  /** The format that this class writes. */
+  /** The format that this class writes, unless an entry ends with a lease. Then it is 3. */
   public static final int FORMAT = 2;
 
   /** Longer than the default search of a first node whose partners do not answer. */
@@ -108,10 +112,18 @@ public final class BackupWriter {
   }
 
   private void writeHeading(String node) throws IOException {
+    int format = hasOwners() ? BackupReader.FORMAT_WITH_OWNERS : FORMAT;
     writeLine(json ->
-        json.writeNumberProperty("backup", FORMAT)
+        json.writeNumberProperty("backup", format)
             .writeStringProperty("node", node)
             .writeNumberProperty("at", System.currentTimeMillis()));
+  }
+
+  private boolean hasOwners() {
+    boolean[] found = {false};
+    store.forEachKey(key ->
+        store.writes(key).forEach(write -> found[0] |= SavedValues.isOwned(key, write.value())));
+    return found[0];
   }
 
   private void writeHistory() throws IOException {
@@ -170,6 +182,8 @@ public final class BackupWriter {
       if (entry.ttlMillis() > 0) {
         json.writeNumberProperty("ttlMs", entry.ttlMillis());
       }
+      OwnerJson.of(entry.owner())
+          .ifPresent(owner -> json.writeName("owner").writeRawValue(Json.text(owner)));
     } else {
       json.writeStringProperty("kind", JsonNames.of(key.kind()))
           .writeStringProperty("id", key.id());

@@ -16,6 +16,7 @@ import dev.starling.crdt.Write;
 import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.RestoreWrites;
 import dev.starling.server.internal.RestoreWrites.Tally;
+import dev.starling.server.internal.SavedValues;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -59,7 +60,8 @@ public final class Restore {
    *
    * @param restored the node lacked them, or has another value now
    * @param present the node had them, and its value has not changed
-   * @param leftOut they were removed since the backup, and the mode is {@link Mode#MERGE}
+   * @param leftOut they were removed since the backup, and the mode is {@link Mode#MERGE}; or a
+   *     lease owned them
    * @param refused the node has not accepted them
    */
   public record Counts(long restored, long present, long leftOut, long refused) {}
@@ -160,7 +162,13 @@ public final class Restore {
     }
     CausalStore<OverlayKey, Value.Dictionary> merged = current();
     for (SavedData.Entry entry : saved.values) {
-      restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
+      if (!SavedValues.isOwned(entry.key(), entry.value())) {
+        restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
+      } else if (merged.get(entry.key()) == null) {
+        values.leftOut++;
+      } else {
+        values.present++;
+      }
       writes.report();
     }
     writes.submitGroup();
@@ -209,6 +217,7 @@ public final class Restore {
     for (SavedData.Entry entry : saved.values) {
       Dot dot = entry.dot();
       if (dot != null
+          && !SavedValues.isOwned(entry.key(), entry.value())
           && before.vector().get(dot.replica()) == VersionVector.ALL
           && before.get(entry.key()) != null
           && before.writes(entry.key()).stream().allMatch(write -> hasReplaced(history, write))) {

@@ -1,6 +1,5 @@
 package dev.starling.server.internal;
 
-import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.base.HistoryWait;
@@ -61,12 +60,12 @@ public final class BackupGuard {
   }
 
   /**
-   * A confirmed call can still be a proposal here, which no restore applies. After any read at the
-   * leader, this node has all earlier calls. One that may not make calls waits for its proposals.
+   * A confirmed call can still be a proposal here, which no restore applies. After a sync, this
+   * node has all earlier calls. One that may not make calls waits for its proposals.
    */
   private static boolean lacksAtomicCalls(Swarm swarm) {
     var before = swarm.overlay().snapshot().store();
-    if (before.get(AtomicEntries.HEAD) == null || readsAtLeader(swarm)) {
+    if (before.get(AtomicEntries.HEAD) == null || syncs(swarm)) {
       return false;
     }
     var proposals = AtomicEntries.proposalsIn(before);
@@ -80,15 +79,12 @@ public final class BackupGuard {
     }
   }
 
-  private static boolean readsAtLeader(Swarm swarm) {
+  private static boolean syncs(Swarm swarm) {
     return swarm
-        .map("backup", String.class, Value.class)
-        .async(LEADER_PATIENCE)
-        .getLatest("backup")
-        .thenApply(any -> true)
+        .syncAsync(LEADER_PATIENCE)
         .toCompletableFuture()
-        .completeOnTimeout(false, LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionally(refused -> false)
+        .orTimeout(LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((_, failure) -> failure == null)
         .join();
   }
 

@@ -4,9 +4,11 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.Owner;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Dot;
@@ -16,7 +18,6 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.server.backup.BackupException;
-import dev.starling.server.backup.BackupWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,10 +42,13 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads a backup in format 1 or 2, one entry at a time. Only {@link #read} knows, at its end,
+ * Reads a backup in format 1, 2 or 3, one entry at a time. Only {@link #read} knows, at its end,
  * whether the backup is whole: act on the entries after it has returned. Not thread-safe.
  */
 public final class BackupReader {
+  /** Format 2 with the field "owner". An older reader would skip it, and restore such an entry. */
+  public static final int FORMAT_WITH_OWNERS = 3;
+
   /** Ends an endless input. A store has a million ids, and few concurrent writes. */
   private static final int MAX_RECORDS = 8 * OverlayLimits.DEFAULT.maxKeys();
 
@@ -132,9 +136,9 @@ public final class BackupReader {
     } catch (JacksonException | IllegalArgumentException e) {
       throw noBackup();
     }
-    if (version < 1 || version > BackupWriter.FORMAT) {
+    if (version < 1 || version > FORMAT_WITH_OWNERS) {
       throw new BackupException(
-          "is a backup in format " + version + ", but this release reads only formats 1 and 2");
+          "is a backup in format " + version + ", but this release reads only formats 1 to 3");
     }
     format = (int) version;
   }
@@ -160,7 +164,7 @@ public final class BackupReader {
             + " or save it as UTF-8 if it is UTF-16 without a byte order mark");
   }
 
-  /** Returns the format: 1 has only values, 2 also their causal history. */
+  /** Returns the format: 1 has only values, 2 also their causal history, 3 also owners. */
   public int format() {
     return format;
   }
@@ -323,7 +327,8 @@ public final class BackupReader {
     }
     OverlayKey key = key(kind, line);
     OverlayLimits.checkId(key.id());
-    Value stored = line.id == null ? new SharedEntry(value, line.ttlMillis).toStored() : value;
+    Value stored =
+        line.id == null ? new SharedEntry(value, line.ttlMillis, line.owner).toStored() : value;
     if (!(stored instanceof Value.Dictionary map)) {
       throw new IllegalArgumentException("the value is not an object");
     }
@@ -411,6 +416,7 @@ public final class BackupReader {
     @Nullable String key;
     @Nullable Value value;
     long ttlMillis;
+    @Nullable Owner owner;
     long @Nullable [] by;
     boolean hidden;
     @Nullable Long entries;
@@ -443,6 +449,7 @@ public final class BackupReader {
         case "key" -> line.key = text();
         case "value" -> line.value = ExactJson.read(json, format);
         case "ttlMs" -> line.ttlMillis = inRange(integer(), SharedEntry.MAX_TTL.toMillis(), field);
+        case "owner" -> line.owner = owner();
         case "by" -> line.by = threeIntegers();
         case "hidden" -> line.hidden = json.getBooleanValue();
         case "backup" -> line.backup = integer();
@@ -458,6 +465,15 @@ public final class BackupReader {
       }
     }
     return line;
+  }
+
+  private Owner owner() {
+    if (ExactJson.read(json, format) instanceof Value.Dictionary fields
+        && fields.entries().get(Value.of("lock")) instanceof Value.Text lock
+        && fields.entries().get(Value.of("token")) instanceof Value.Text token) {
+      return new Owner(lock.value(), Token.parse(token.value()));
+    }
+    throw new IllegalArgumentException("an owner has a lock and a token");
   }
 
   private String text() {

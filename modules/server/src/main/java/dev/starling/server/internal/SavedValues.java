@@ -2,6 +2,8 @@ package dev.starling.server.internal;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.Owner;
+import dev.starling.core.value.SharedKey;
 import java.io.IOException;
 
 /**
@@ -9,6 +11,11 @@ import java.io.IOException;
  * value with its time. That needs no history, which may be too long for the heap.
  */
 public interface SavedValues {
+  /** Returns whether a value ends with a lease. No restore writes it, since that may be gone. */
+  static boolean isOwned(OverlayKey key, Value.Dictionary value) {
+    return SharedKey.isShared(key) && Owner.of(value) != null;
+  }
+
   /** Receives the time of the backup before any value; 0 if the file does not tell it. */
   default void madeAt(long epochMillis) {}
 

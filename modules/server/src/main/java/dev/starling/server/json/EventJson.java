@@ -23,6 +23,7 @@ import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Comms;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,12 @@ public final class EventJson {
   public static Map<String, @Nullable Object> ofCounter(
       SharedChanged change, @Nullable Long total) {
     return fields(change).put("total", total).all;
+  }
+
+  /** Returns the fields of a write to a map. Without an owner, that field is left out. */
+  public static Map<String, @Nullable Object> ofMap(
+      SharedChanged change, Optional<OwnerJson> owner) {
+    return fields(change).put("owner", owner).all;
   }
 
   /** Returns the fields of the final outcome of a message that a client has sent. */

@@ -533,8 +533,8 @@ class BackupTest {
         Map.of(
             "",
             "is no backup",
-            "{\"backup\":3}",
-            "in format 3",
+            "{\"backup\":4}",
+            "in format 4",
             good.substring(0, good.length() / 2),
             "is incomplete",
             good.replace("eve", "bob"),

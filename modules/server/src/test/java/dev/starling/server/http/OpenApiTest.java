@@ -258,6 +258,15 @@ class OpenApiTest {
     call(409, "POST locks/a", "");
     get("locks");
     call(200, "PUT " + lease, "");
+    String claim =
+        """
+        {"if":[{"map":"t","key":"k","absent":true}],"get":[{"map":"t","key":"k"}],
+         "put":[{"map":"t","key":"k","value":1,"ttlMs":3600000}],"remove":[{"map":"t","key":"x"}]}
+        """;
+    String owned = "POST transactions?ownedBy=" + lease.substring("locks/a/".length());
+    call(200, owned, claim);
+    call(412, owned, claim);
+    get("entries?latest=true", "maps/t?owners=true");
     remove(lease);
     call(
         204,

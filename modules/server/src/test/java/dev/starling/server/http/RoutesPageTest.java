@@ -19,6 +19,7 @@ import dev.starling.erldist.support.GeneratedPage;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.EventJson;
+import dev.starling.server.json.OwnerJson;
 import dev.starling.server.metrics.AllMetrics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -129,10 +131,15 @@ class RoutesPageTest {
     return Stream.concat(
             EVENTS.stream()
                 .map(event ->
-                    event instanceof SwarmEvent.SharedChanged change
-                            && change.kind() == SharedKind.COUNTER
-                        ? EventJson.ofCounter(change, change.after() == null ? null : 5L)
-                        : EventJson.of(event)),
+                    switch (event) {
+                      case SwarmEvent.SharedChanged change
+                          when change.kind() == SharedKind.COUNTER ->
+                          EventJson.ofCounter(change, change.after() == null ? null : 5L);
+                      case SwarmEvent.SharedChanged change
+                          when change.kind() == SharedKind.MAP && change.after() != null ->
+                          EventJson.ofMap(change, Optional.of(new OwnerJson("job", "12.5.b@h")));
+                      default -> EventJson.of(event);
+                    }),
             Stream.of(EventJson.ofOutcome(1, "m1-1", "b@h", SendOutcome.DELIVERED)))
         .toList();
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) {
   static final String NOTHING_WRITTEN = " Nothing was written.";
 
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  static final Duration WAIT = Duration.ofSeconds(30);
 
   /** What the last run of a rule has seen, and why it has written nothing. */
   private record Outcome(Optional<Value> found, @Nullable String objection) {}
@@ -37,12 +37,18 @@ record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) 
     call(0, old -> Verdict.keep(new Outcome(old, null)), answer);
   }
 
+  /** Without a condition it is a put, and no update, so the entry's time to live is not kept. */
   void put(Conditions conditions, Value value, Consumer<Optional<Value>> answer) {
+    boolean isPermanent =
+        !exchange.isConditional() && exchange.queryParam(SharedEndpoint.TTL) == null;
+    long ttlMillis = isPermanent ? 0 : Verdict.USUAL_TTL;
     call(
         ValueMemory.bytes(value),
         old -> {
           Outcome outcome = new Outcome(old, conditions.objection(old.orElse(null)));
-          return outcome.objection == null ? Verdict.put(value, outcome) : Verdict.keep(outcome);
+          return outcome.objection == null
+              ? Verdict.put(value, ttlMillis, outcome)
+              : Verdict.keep(outcome);
         },
         answer);
   }
@@ -68,19 +74,27 @@ record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) 
   }
 
   private static Optional<Value> found(CompletableFuture<Outcome> ended) {
-    Outcome outcome;
-    try {
-      outcome = ended.join();
-    } catch (CompletionException e) {
-      throw refusal(e.getCause());
-    }
+    Outcome outcome = resultOf(ended);
     if (outcome.objection != null) {
       throw new ApiError(HttpStatus.PRECONDITION_FAILED, outcome.objection + NOTHING_WRITTEN);
     }
     return outcome.found;
   }
 
-  private static RuntimeException refusal(@Nullable Throwable cause) {
+  /**
+   * Returns the result of an atomic call that has ended.
+   *
+   * @throws ApiError if it has failed
+   */
+  static <T> T resultOf(CompletableFuture<T> ended) {
+    try {
+      return ended.join();
+    } catch (CompletionException e) {
+      throw refusal(e.getCause());
+    }
+  }
+
+  static RuntimeException refusal(@Nullable Throwable cause) {
     if (cause instanceof OutcomeUnknownException why) {
       return new ApiError(
           HttpStatus.GATEWAY_TIMEOUT,

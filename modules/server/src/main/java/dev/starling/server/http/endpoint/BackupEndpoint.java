@@ -43,7 +43,9 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
     Swarm swarm = replica(node);
     Query query = new Query(exchange);
     if (query.number("format", Integer.MAX_VALUE, BackupWriter.FORMAT) != BackupWriter.FORMAT) {
-      throw Query.unusable("format", "2 or absent, because this node writes no other format");
+      throw Query.unusable(
+          "format",
+          "2 or absent, because this node writes no other format unless entries are owned");
     }
     String lack = query.flag("incomplete") ? null : BackupGuard.lack(swarm, PATIENCE);
     if (lack != null) {

@@ -33,7 +33,8 @@ public final class Endpoints {
     endpoints.addAll(ShardsEndpoint.all(node));
     endpoints.add(new OverlayEndpoint(node));
     endpoints.addAll(locks.guarding(OverlayWriteEndpoint.all(node)));
-    endpoints.addAll(locks.guarding(SharedEndpoint.all(node)));
+    endpoints.addAll(locks.guarding(SharedEndpoint.all(node, locks)));
+    endpoints.addAll(locks.guarding(List.of(new TransactionEndpoint(node, locks))));
     endpoints.add(new EntriesEndpoint(node));
     endpoints.add(new BackupEndpoint(node));
     endpoints.add(new RestoreEndpoint(node));

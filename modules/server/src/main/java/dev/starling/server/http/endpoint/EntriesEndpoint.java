@@ -8,6 +8,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
+import dev.starling.server.json.OwnerJson;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -29,11 +30,12 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public List<String> parameters() {
-    return Stream.concat(Stream.of("kind"), Paging.PARAMETERS.stream()).toList();
+    return Stream.concat(Stream.of("kind", Latest.PARAMETER), Paging.PARAMETERS.stream()).toList();
   }
 
   @Override
   public void handle(Exchange exchange) {
+    Latest.await(exchange, node.swarm());
     exchange.json(Mirroring.read(() -> list(exchange)));
   }
 
@@ -77,6 +79,7 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
       fields.put(item.kind() == Listing.Kind.COUNTER ? "name" : "id", item.key());
     }
     fields.put("value", item.value());
+    fields.put("owner", OwnerJson.of(item.owner()));
     if (item.kind() == Listing.Kind.ENTITY) {
       var write = stored.store().write(new OverlayKey(OverlayKind.ENTITY, item.key()));
       if (write != null) {

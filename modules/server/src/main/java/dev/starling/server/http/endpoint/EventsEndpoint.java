@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,11 @@ public final class EventsEndpoint implements Endpoint {
   }
 
   @Override
+  public List<String> parameters() {
+    return List.of(EventFilter.MAP, EventFilter.PREFIX, Latest.PARAMETER);
+  }
+
+  @Override
   public String produces() {
     return "text/event-stream";
   }
@@ -77,7 +84,12 @@ public final class EventsEndpoint implements Endpoint {
     try {
       var unused =
           exchange.cancelledIfClientLeaves(ended).whenComplete((none, why) -> log.wakeReaders());
-      withPlace(exchange, () -> stream(log, start, exchange, ended::isDone));
+      withPlace(
+          exchange,
+          () -> {
+            Latest.await(exchange, node.swarm());
+            stream(log, start, exchange, ended::isDone);
+          });
     } finally {
       ended.complete(null);
     }
@@ -116,20 +128,31 @@ public final class EventsEndpoint implements Endpoint {
 
   private void stream(EventLog log, Start start, Exchange exchange, BooleanSupplier ended)
       throws IOException, InterruptedException {
+    Predicate<String> wanted = EventFilter.of(exchange);
     exchange.contentType(produces()).header("Cache-Control", "no-store");
     OutputStream out = exchange.output();
     long position = start.position();
     write(out, start.reset() ? reset(log, position) : beginning(log, position));
+    long told = position;
+    long dueNanos = System.nanoTime() + keepAlive.toNanos();
     while (true) {
-      EventLog.Batch batch = log.after(position, keepAlive, ended);
+      Duration left = Duration.ofNanos(dueNanos - System.nanoTime());
+      EventLog.Batch batch = log.after(position, left, ended);
+      String text;
       if (batch instanceof EventLog.Batch.Events events) {
-        write(out, events.json().isEmpty() ? ":\n\n" : frames(log, events));
+        text = frames(log, events, wanted);
         position += events.json().size();
       } else if (batch instanceof EventLog.Batch.FellBehind) {
         position = log.last();
-        write(out, reset(log, position));
+        text = reset(log, position);
       } else {
         return;
+      }
+      if (!text.isEmpty() || System.nanoTime() - dueNanos >= 0) {
+        // An id lets the reader resume behind the events that it does not want.
+        write(out, !text.isEmpty() ? text : told == position ? ":\n\n" : beginning(log, position));
+        told = position;
+        dueNanos = System.nanoTime() + keepAlive.toNanos();
       }
     }
   }
@@ -153,11 +176,15 @@ public final class EventsEndpoint implements Endpoint {
     return frame(log.id(position), fields(new EventsMissed(System.currentTimeMillis(), 0)));
   }
 
-  private static String frames(EventLog log, EventLog.Batch.Events events) {
+  private static String frames(
+      EventLog log, EventLog.Batch.Events events, Predicate<String> wanted) {
     StringBuilder text = new StringBuilder();
     long number = events.first();
     for (String fields : events.json()) {
-      text.append(frame(log.id(number++), fields));
+      if (wanted.test(fields)) {
+        text.append(frame(log.id(number), fields));
+      }
+      number++;
     }
     return text.toString();
   }
@@ -167,11 +194,16 @@ public final class EventsEndpoint implements Endpoint {
     return (event instanceof EventsMissed ? "event: reset\n" : "") + data(EventJson.of(event));
   }
 
-  /** Same as {@link #fields(SwarmEvent)}, with the present value of a counter that has changed. */
+  /** Same as {@link #fields(SwarmEvent)}, with the total of a counter or the owner of an entry. */
   static String fields(SwarmEvent event, Swarm swarm) {
-    return event instanceof SharedChanged change && change.kind() == SharedKind.COUNTER
-        ? data(EventJson.ofCounter(change, Mirroring.read(() -> total(swarm, change.collection()))))
-        : fields(event);
+    return switch (event) {
+      case SharedChanged change when change.kind() == SharedKind.COUNTER ->
+          data(
+              EventJson.ofCounter(change, Mirroring.read(() -> total(swarm, change.collection()))));
+      case SharedChanged change when change.kind() == SharedKind.MAP && change.after() != null ->
+          data(EventJson.ofMap(change, Mirroring.read(() -> Owners.after(change, swarm))));
+      default -> fields(event);
+    };
   }
 
   /** Shares come and go in several events, so no client can tell the sum from them and a read. */

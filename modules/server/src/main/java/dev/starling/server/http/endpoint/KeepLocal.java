@@ -33,10 +33,10 @@ record KeepLocal(Swarm swarm, RestoredStore store) {
     if (!new Query(exchange).flag(PARAMETER)) {
       return null;
     }
-    if (exchange.isConditional()
+    if (exchange.isAtomicChange()
         || WriteAck.of(exchange).ack() != Ack.LOCAL
         || exchange.queryParam(LeasedWrite.LEASE) != null) {
-      throw Query.unusable(PARAMETER, "only for a write without ack, lease and condition");
+      throw Query.unusable(PARAMETER, "only for a write without ack, lease, ownedBy and condition");
     }
     return new KeepLocal(swarm, HostedNode.of(swarm).store());
   }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) implements Endpoint {
   static final String LEASE = "lease";
 
+  /** The parameter with the lease that owns what a request writes. */
+  static final String OWNED_BY = "ownedBy";
+
   @Override
   public HttpMethod method() {
     return write.method();
@@ -47,26 +50,40 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
 
   @Override
   public void handle(Exchange exchange) throws Exception {
-    String id = exchange.queryParam(LEASE);
-    if (id == null) {
+    Lease lease = named(exchange, LEASE, leases);
+    if (lease == null) {
       write.handle(exchange);
       return;
     }
-    Lease lease = leases.apply(id);
-    if (lease == null || !lease.isCurrent()) {
-      throw ended();
-    }
-    // A conditional write waits for its key, and the lease can end meanwhile.
-    exchange.explainErrors(e ->
-        exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent()
-            ? ended()
-            : e);
     LeaseScope scope = LeaseScope.enter(lease);
     try {
       write.handle(exchange);
     } finally {
       scope.close();
     }
+  }
+
+  /**
+   * Returns the lease whose id a parameter has; null without that parameter.
+   *
+   * @throws ApiError if it has ended
+   */
+  static @Nullable Lease named(
+      Exchange exchange, String parameter, Function<String, @Nullable Lease> leases) {
+    String id = exchange.queryParam(parameter);
+    if (id == null) {
+      return null;
+    }
+    Lease lease = leases.apply(id);
+    if (lease == null || !lease.isCurrent()) {
+      throw ended();
+    }
+    // An atomic write waits for its key, and the lease can end meanwhile.
+    exchange.explainErrors(e ->
+        exchange.isAtomicChange() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent()
+            ? ended()
+            : e);
+    return lease;
   }
 
   private static ApiError ended() {

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.Owner;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
@@ -13,6 +14,7 @@ import dev.starling.server.json.PathId;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.AtomicMap;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,8 +52,13 @@ public final class Listing {
    *
    * @param name of the map or set; empty for other kinds
    * @param key the key, element or id, or the name of a counter
+   * @param owner null unless it is an entry of a map that ends with a lease
    */
-  record Item(Kind kind, String name, String key, Value value) {}
+  record Item(Kind kind, String name, String key, Value value, @Nullable Owner owner) {
+    Item(Kind kind, String name, String key, Value value) {
+      this(kind, name, key, value, null);
+    }
+  }
 
   /** The place after which a page begins. A null key stands for the end of the collection. */
   record Position(Kind kind, String name, @Nullable String key) {
@@ -142,7 +149,9 @@ public final class Listing {
   }
 
   private void addCollection(Kind kind, String name, @Nullable String after) {
-    int batch = paging.search().isEmpty() ? Math.min(BATCH, paging.limit() + 1) : BATCH;
+    // One read for a page of a map shows each transaction whole.
+    int most = kind == Kind.MAP ? PageQuery.MAX_LIMIT : BATCH;
+    int batch = paging.search().isEmpty() ? Math.min(most, paging.limit() + 1) : BATCH;
     PageQuery first = PageQuery.first(batch).startingWith(paging.prefix());
     Optional<PageQuery> query = Optional.of(after == null ? first : first.after(after));
     while (query.isPresent()) {
@@ -193,8 +202,10 @@ public final class Listing {
                 entry -> new Item(kind, "", entry.getKey(), entry.getValue()));
         case MAP ->
             convert(
-                swarm.map(name, String.class, Value.class).page(query),
-                entry -> new Item(kind, name, entry.getKey(), entry.getValue()));
+                AtomicMap.of(swarm.map(name, String.class, Value.class)).entries(query),
+                it ->
+                    new Item(
+                        kind, name, it.getKey(), it.getValue().value(), it.getValue().owner()));
         case SET ->
             convert(
                 swarm.set(name, String.class).page(query),

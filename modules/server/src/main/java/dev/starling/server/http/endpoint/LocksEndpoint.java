@@ -3,6 +3,7 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -12,6 +13,7 @@ import dev.starling.server.http.transport.Query;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LockAdvice;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +99,12 @@ final class LocksEndpoint {
     return endpoints.stream()
         .map(each -> each.method() == HttpMethod.GET ? each : new LeasedWrite(each, this::lease))
         .toList();
+  }
+
+  /** Returns what gives a map the owner that a request names, if it names one. */
+  UnaryOperator<SharedMap<String, Value>> owning(Exchange exchange) {
+    Lease owner = LeasedWrite.named(exchange, LeasedWrite.OWNED_BY, this::lease);
+    return map -> owner == null ? map : map.ownedBy(owner);
   }
 
   private @Nullable Lease lease(String id) {

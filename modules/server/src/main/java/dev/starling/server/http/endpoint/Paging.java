@@ -36,9 +36,9 @@ record Paging(int limit, @Nullable String after, String prefix, String search) {
         query.text("search").toLowerCase(Locale.ROOT));
   }
 
-  /** Returns the parameters for a part of a whole list. */
+  /** Returns the parameters for a part of a whole list. Each part of a map is one instant. */
   static Paging part(@Nullable String after) {
-    return new Paging(DEFAULT_LIMIT, after, "", "");
+    return new Paging(PageQuery.MAX_LIMIT, after, "", "");
   }
 
   boolean matches(String text) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartialRestore implements BackupReader.Content, SavedValues {
   /**
-   * The fields of {@link Restore.Summary}, where {@code leftOut} counts the expired entries.
+   * The fields of {@link Restore.Summary}, where {@code leftOut} counts expired and owned entries.
    *
    * @param unmatched the patterns that select nothing in the backup
    * @param matched the first maps and sets of which something is selected
@@ -163,8 +163,12 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
       return null;
     }
     Value.Dictionary has = current().get(entry.key());
-    if (has != null && (!overwrite || isEqual(entry, has))) {
+    boolean isOwned = SavedValues.isOwned(entry.key(), entry.value());
+    if (has != null && (isOwned || !overwrite || isEqual(entry, has))) {
       values.present++;
+      return null;
+    } else if (isOwned) {
+      values.leftOut++;
       return null;
     }
     return expiring == null

@@ -16,6 +16,7 @@ import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.AtomicMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +33,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static final String COUNTERS = "/api/v1/counters";
   private static final String NAME = "/{name}";
   private static final String ENTRY = "/{name}/{key}";
-  private static final String TTL = "ttlMs";
-  private static final String LATEST = "latest";
+  static final String TTL = "ttlMs";
 
   /** The position of the name in the path, when it is split at slashes. The key follows. */
   private static final int NAME_SEGMENT = 4;
@@ -46,14 +46,19 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   /** Returns all endpoints for named maps, sets and counters. */
-  static List<Endpoint> all(NodeHandle node) {
+  static List<Endpoint> all(NodeHandle node, LocksEndpoint locks) {
     return List.of(
         new SharedEndpoint(HttpMethod.GET, MAPS, node, names(SharedKind.MAP)),
         new SharedEndpoint(HttpMethod.GET, MAPS + NAME, node, SharedEndpoint::entries),
         new SharedEndpoint(HttpMethod.POST, MAPS + NAME, node, SharedEndpoint::removeEntries),
         new SharedEndpoint(HttpMethod.GET, MAPS + ENTRY, node, SharedEndpoint::value),
-        new SharedEndpoint(HttpMethod.PUT, MAPS + ENTRY, node, SharedEndpoint::put),
-        new SharedEndpoint(HttpMethod.DELETE, MAPS + ENTRY, node, SharedEndpoint::removeEntry),
+        new SharedEndpoint(
+            HttpMethod.PUT, MAPS + ENTRY, node, (exchange, swarm) -> put(exchange, swarm, locks)),
+        new SharedEndpoint(
+            HttpMethod.DELETE,
+            MAPS + ENTRY,
+            node,
+            (exchange, swarm) -> removeEntry(exchange, swarm, locks)),
         new SharedEndpoint(HttpMethod.GET, SETS, node, names(SharedKind.SET)),
         new SharedEndpoint(
             HttpMethod.GET,
@@ -79,17 +84,23 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   @Override
   public List<String> parameters() {
+    List<String> ofWrites =
+        takesConditions() ? with(WriteAck.PARAMETERS, LeasedWrite.OWNED_BY) : WriteAck.PARAMETERS;
     return switch (method) {
       case GET ->
           switch (path) {
-            case MAPS + ENTRY -> List.of(LATEST);
+            case MAPS + ENTRY -> List.of(Latest.PARAMETER);
+            case MAPS + NAME -> with(Paging.PARAMETERS, Latest.PARAMETER, CollectionLists.OWNERS);
             case COUNTERS + NAME -> List.of();
-            default -> Paging.PARAMETERS;
+            default -> with(Paging.PARAMETERS, Latest.PARAMETER);
           };
-      case PUT ->
-          Stream.concat(Stream.of(TTL, KeepLocal.PARAMETER), WriteAck.PARAMETERS.stream()).toList();
-      case POST, DELETE -> WriteAck.PARAMETERS;
+      case PUT -> with(ofWrites, TTL, KeepLocal.PARAMETER);
+      case POST, DELETE -> ofWrites;
     };
+  }
+
+  private static List<String> with(List<String> names, String... more) {
+    return Stream.concat(Stream.of(more), names.stream()).toList();
   }
 
   /** Programs rely on this. */
@@ -144,21 +155,26 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     // Some clients add If-Match to each PUT of what they have cached, without being asked to. A
     // proxy that compresses changes the tag.
     exchange.header("Cache-Control", "no-store, no-transform");
-    Consumer<Optional<Value>> answer =
+    Consumer<Optional<SharedEntry>> answer =
         found -> show(exchange, conditions, found.orElseThrow(() -> absent(map.name(), key, MAPS)));
-    if (new Query(exchange).flag(LATEST)) {
-      new AtomicEntry(exchange, map, key).read(answer);
+    if (new Query(exchange).flag(Latest.PARAMETER)) {
+      new AtomicEntry(exchange, map, key)
+          .read(found ->
+              answer.accept(
+                  found.map(value -> new SharedEntry(value, 0, Owners.of(map, key, value)))));
     } else {
-      answer.accept(map.get(key));
+      answer.accept(Optional.ofNullable(AtomicMap.of(map).entry(key)));
     }
   }
 
-  private static void show(Exchange exchange, Conditions conditions, Value value) {
+  private static void show(Exchange exchange, Conditions conditions, SharedEntry entry) {
+    Value value = entry.value();
     String mismatch = conditions.mismatch(value);
     if (mismatch != null) {
       throw new ApiError(HttpStatus.PRECONDITION_FAILED, mismatch);
     }
     exchange.header("ETag", EntityTag.of(value));
+    Owners.show(exchange, entry.owner());
     if (conditions.excludes(value)) {
       exchange.status(HttpStatus.NOT_MODIFIED);
     } else {
@@ -166,15 +182,15 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     }
   }
 
-  private static void put(Exchange exchange, Swarm swarm) {
-    SharedMap<String, Value> map = map(exchange, swarm);
+  private static void put(Exchange exchange, Swarm swarm, LocksEndpoint locks) {
     Value value = WriteRequests.value(exchange);
+    SharedMap<String, Value> map = locks.owning(exchange).apply(map(exchange, swarm));
     Duration ttl = ttl(exchange);
     WriteAck ack = WriteAck.of(exchange);
     KeepLocal keep = KeepLocal.of(exchange, swarm);
     if (keep != null) {
       putUnlessPresent(exchange, keep, SharedKind.MAP, map.name(), value);
-    } else if (exchange.isConditional()) {
+    } else if (exchange.isAtomicChange()) {
       String key = WriteRequests.checked(() -> key(exchange));
       SharedMap<String, Value> view =
           ttl == null ? map : WriteRequests.checked(() -> map.expireAfterWrite(ttl));
@@ -199,11 +215,11 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
             .toStored());
   }
 
-  private static void removeEntry(Exchange exchange, Swarm swarm) {
-    SharedMap<String, Value> map = map(exchange, swarm);
+  private static void removeEntry(Exchange exchange, Swarm swarm, LocksEndpoint locks) {
+    SharedMap<String, Value> map = locks.owning(exchange).apply(map(exchange, swarm));
     String key = WriteRequests.checked(() -> key(exchange));
     WriteAck ack = WriteAck.of(exchange);
-    if (exchange.isConditional()) {
+    if (exchange.isAtomicChange()) {
       removeAtomically(exchange, ack.view(map, map::withAck), key, ack);
     } else if (ack.write(map, map::withAck, it -> it.remove(key))) {
       exchange.status(HttpStatus.NO_CONTENT);
@@ -300,7 +316,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
-  private static @Nullable Duration ttl(Exchange exchange) {
+  static @Nullable Duration ttl(Exchange exchange) {
     // The map or set checks the range.
     Long millis = new Query(exchange).whole(TTL, Long.MIN_VALUE, Long.MAX_VALUE);
     return millis == null ? null : Duration.ofMillis(millis);

@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ public final class Exchange {
 
   /** Names of input that asks for a guarantee. A change that ignored it would break a promise. */
   private static final Pattern GUARANTEE =
-      Pattern.compile("(?i)(ttl|expir).*|(ack|ack.?timeout|wait|at.?least)(.?ms)?");
+      Pattern.compile("(?i)(ttl|expir).*|owned.?by|(ack|ack.?timeout|wait|at.?least)(.?ms)?");
 
   private static final List<String> CONDITIONS =
       List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
@@ -152,6 +153,11 @@ public final class Exchange {
     return CONDITIONS.stream().anyMatch(request.headers()::contains);
   }
 
+  /** Returns whether this is a change that the leader decides. */
+  public boolean isAtomicChange() {
+    return isConditional() || mentions("ownedBy") || path().equals("/api/v1/transactions");
+  }
+
   /** Notes that the places of waiting requests are taken. */
   void forbidWaiting() {
     mayWait = false;
@@ -203,9 +209,10 @@ public final class Exchange {
     later = new Later(call, answer);
   }
 
-  /** Sets what replaces each error of this request. */
+  /** Adds what replaces each error of this request. */
   public void explainErrors(UnaryOperator<ApiError> replacement) {
-    explanation = replacement;
+    UnaryOperator<ApiError> earlier = explanation;
+    explanation = error -> replacement.apply(earlier.apply(error));
   }
 
   /** Notes that the places of waiting calls limit this request's connection. */
@@ -439,10 +446,14 @@ public final class Exchange {
     if (cause.status() == HttpStatus.REQUEST_TIMEOUT) {
       connection.closeAfterResponse();
     }
-    return status(error.status())
-        .json(ProblemJson.of(error.status(), error.detail(), path()))
-        .contentType(ProblemJson.MEDIA_TYPE)
-        .send();
+    return problem(error, Map.of()).send();
+  }
+
+  /** Sets an error with further fields as the response. */
+  public Exchange problem(ApiError error, Map<String, ?> more) {
+    Map<String, Object> fields = ProblemJson.of(error.status(), error.detail(), path());
+    fields.putAll(more);
+    return status(error.status()).json(fields).contentType(ProblemJson.MEDIA_TYPE);
   }
 
   /** Closes the connection without a response. */

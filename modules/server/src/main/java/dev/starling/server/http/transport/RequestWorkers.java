@@ -31,7 +31,7 @@ public final class RequestWorkers {
    */
   private static final int MAX_WAITING_OF_A_KIND = 64;
 
-  private static final int WAITING_KINDS = 2;
+  private static final int WAITING_KINDS = 3;
 
   /**
    * Atomic calls and requests for locks wait without a thread. They need one only to read their
@@ -44,6 +44,7 @@ public final class RequestWorkers {
   /** A longer body holds no larger value. */
   private static final int MAX_VALUE_BYTES = 1 << 16;
 
+  private static final String MAPS = "/api/v1/maps/";
   private static final String BUSY = "Too many concurrent requests; try again.";
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
@@ -54,6 +55,7 @@ public final class RequestWorkers {
   private final Places uploadPlaces;
   private final Places outcomePlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final Places inboxPlaces = new Places(MAX_WAITING_OF_A_KIND);
+  private final Places latestListPlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final FairPlaces<String> lockCalls = new FairPlaces<>(PLACES_OF_CALLS);
   private final FairPlaces<String> keyCalls = new FairPlaces<>(PLACES_OF_CALLS);
 
@@ -162,11 +164,11 @@ public final class RequestWorkers {
     String path = exchange.path();
     if (path.startsWith("/api/v1/locks/")) {
       return exchange.method().equals("POST") ? lockCalls : null;
-    } else if (!path.startsWith("/api/v1/maps/")) {
+    } else if (!path.startsWith(MAPS) && !path.equals("/api/v1/transactions")) {
       return null;
     } else if (!exchange.onlyReads()) {
-      return exchange.isConditional() ? keyCalls : null;
-    } else if (exchange.mentions("latest")) {
+      return exchange.isAtomicChange() ? keyCalls : null;
+    } else if (exchange.mentions("latest") && path.indexOf('/', MAPS.length()) > 0) {
       return exchange.mayUseReservedPlaces() ? keyCalls : readCalls;
     }
     return null;
@@ -176,6 +178,10 @@ public final class RequestWorkers {
     String path = exchange.path();
     if (path.equals("/api/v1/messages") && exchange.mentions("waitMs")) {
       return outcomePlaces;
+    } else if (exchange.onlyReads()
+        && exchange.mentions("latest")
+        && !path.equals("/api/v1/events")) {
+      return latestListPlaces;
     }
     return path.equals("/api/v1/inbox") ? inboxPlaces : usualPlacesFor(exchange);
   }

@@ -31,8 +31,8 @@ class RequestWorkersTest {
     end.countDown();
     workers.close();
     assertEquals(
-        210,
+        290,
         runs.get(),
-        "one thread each for requests and uploads, 64 for each kind of waiting, 4 * 16 reserved and 16 for health checks");
+        "one thread each for requests and uploads, 64 for each kind of waiting, 5 * 16 reserved and 16 for health checks");
   }
 }
