@@ -64,11 +64,11 @@ class CallbackThreadsTest {
   }
 
   private void waitForFurtherCall(String how, String key) {
-    CompletionStage<Integer> further = map.async().update(key, old -> 1).thenApply(it -> it + 1);
+    CompletionStage<Integer> further = map.async().getLatest(key).thenApply(old -> 2);
     switch (how) {
       case "join" -> further.toCompletableFuture().join();
       case "allOf" -> CompletableFuture.allOf(further.toCompletableFuture()).join();
-      default -> map.update(key, old -> 2);
+      default -> map.getLatest(key);
     }
   }
 
