@@ -107,10 +107,9 @@ class TransactionCallsTest {
     IntStream.range(0, 1_500).forEach(i -> accounts.put("k" + i, 0));
     post(200, "{'put':[{'map':'m','key':'a','value':0},{'map':'m','key':'z','value':0}]}");
     Runnable transfers = () -> IntStream.range(0, 10).forEach(_ -> transfer());
-    var both =
-        CompletableFuture.allOf(
-            CompletableFuture.runAsync(transfers, Thread::startVirtualThread),
-            CompletableFuture.runAsync(transfers, Thread::startVirtualThread));
+    var first = CompletableFuture.runAsync(transfers, Thread::startVirtualThread);
+    var second = CompletableFuture.runAsync(transfers, Thread::startVirtualThread);
+    var both = CompletableFuture.allOf(first, second);
     while (!both.isDone()) {
       JsonNode all = node.get("maps/m");
       assertEquals(0, all.get("a").asInt() + all.get("z").asInt());
