@@ -295,7 +295,10 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   @Override
   public Page<Map.Entry<String, SharedEntry>> entries(PageQuery query) {
     Function<String, Map.@Nullable Entry<String, SharedEntry>> item =
-        key -> listed(key) instanceof SharedEntry entry ? Map.entry(key, entry) : null;
+        key -> {
+          SharedEntry entry = listed(key);
+          return entry == null ? null : Map.entry(key, entry);
+        };
     return data.index().atOneInstant(() -> data.page(query, item));
   }
 
