@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.message.LockMessage;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
@@ -223,19 +224,35 @@ class OwnedEntriesTest extends ThreeVoters {
   }
 
   @Test
-  void aRestoreLeavesThemOutAndRemovesNoLiveOne() {
+  void aRestoreOnANodeThatLagsRemovesNoLiveOne() {
+    map("c").putIfAbsent("first", 0);
+    isolate("c");
+    map("b").ownedBy(session("b")).putIfAbsent("n", 1);
+    await(swarm.node("c").overlay().raw().merge(swarm.node("b").overlay().snapshot()));
+    heal();
+    swarm.nodes().forEach(node -> assertEquals(1, read(node), node));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoreIntoAnotherSwarmNeverShowsThem(boolean hasMadeCalls) {
     map("b").ownedBy(session("b")).putIfAbsent("n", 1);
     map("b").putIfAbsent("lasting", 2);
     var backup = swarm.node("b").overlay().snapshot();
-    await(swarm.node("b").overlay().raw().merge(backup));
-    assertEquals(1, read("b"));
 
-    VirtualSwarm fresh = new VirtualSwarm(2);
+    VirtualSwarm fresh = new VirtualSwarm(2, true, Quorum.ONE);
     fresh.add("x");
+    fresh.advance(ofMinutes(5));
     fresh.start("x");
+    SharedMap<String, Integer> restored = fresh.node("x").map("m", String.class, Integer.class);
+    if (hasMadeCalls) {
+      restored.getLatest("n");
+    }
+    List<String> shown = new ArrayList<>();
+    var _ = restored.subscribe(change -> shown.add(change.key()));
     fresh.node("x").overlay().raw().merge(backup).toCompletableFuture().join();
-    assertEquals(
-        Map.of("lasting", 2), fresh.node("x").map("m", String.class, Integer.class).entries());
+    fresh.advance(ofSeconds(1));
+    assertEquals(List.of("lasting"), shown);
     fresh.kill("x");
   }
 

@@ -121,7 +121,7 @@ public final class Deciding implements AutoCloseable {
     return new IllegalStateException(
         "cannot write other keys within the update of "
             + KeyCall.describe(call.place)
-            + ", because they would not count together with it. Use transact for all of them, or"
+            + ", because they would not count together with it. Use transact in its place, or"
             + " write them after the update has returned");
   }
 
