@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The programs of {@code docs/guides/zookeeper-and-etcd.md}, compiled as they are. */
-final class RecipePage implements AutoCloseable {
+public final class RecipePage implements AutoCloseable {
   static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private static final Path PAGE = Path.of("..", "..", "docs", "guides", "zookeeper-and-etcd.md");
@@ -30,8 +30,8 @@ final class RecipePage implements AutoCloseable {
   private final URLClassLoader loader;
 
   /** An instance of a class of the page. */
-  record Recipe(Object instance) {
-    Object call(String name, Object... arguments) {
+  public record Recipe(Object instance) {
+    public Object call(String name, Object... arguments) {
       Method method =
           Stream.of(instance.getClass().getMethods())
               .filter(each -> each.getName().equals(name))
@@ -41,7 +41,8 @@ final class RecipePage implements AutoCloseable {
     }
   }
 
-  RecipePage(Path folder) throws IOException {
+  public RecipePage(Path folder) throws IOException {
+    this(folder.toUri().toURL());
     List<String> options = new ArrayList<>(List.of("-proc:none", "-cp", CLASS_PATH));
     for (MatchResult program : PROGRAM.matcher(Files.readString(PAGE)).results().toList()) {
       sources.put(program.group(2), program.group(1));
@@ -50,10 +51,18 @@ final class RecipePage implements AutoCloseable {
     }
     String[] arguments = options.toArray(String[]::new);
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
-    loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
   }
 
-  Recipe create(String name, Object... arguments) {
+  private RecipePage(URL classes) {
+    loader = new URLClassLoader(new URL[] {classes}, getClass().getClassLoader());
+  }
+
+  /** Loads the programs that another process has compiled into a folder. */
+  public static RecipePage compiledIn(Path folder) throws IOException {
+    return new RecipePage(folder.toUri().toURL());
+  }
+
+  public Recipe create(String name, Object... arguments) {
     try {
       return new Recipe(loader.loadClass(name).getConstructors()[0].newInstance(arguments));
     } catch (ReflectiveOperationException e) {
