@@ -1,7 +1,7 @@
 defmodule Recipes do
   @moduledoc "The Elixir caller of RecipesUnderFaultsTest. It works and records as Caller.java does."
 
-  @accounts ~w(ada bob eve joe)
+  @accounts ~w(ada bob eve joe kim lou max pat)
   @settings ~w(db/host db/port db/user)
   @slots 2
 
@@ -12,13 +12,13 @@ defmodule Recipes do
     {:ok, _} = Starling.Client.start_link(name: Voters, nodes: nodes)
 
     for {stops, pause, step} <- [
-          {true, 200, &pay/0},
-          {true, 1000, &offer/0},
-          {true, 700, &use_slot/0},
-          {true, 1000, &configure/0},
-          {false, 400, &work/0},
-          {false, 300, &read_balances/0},
-          {false, 200, &read_settings/0}
+          {true, 400, &pay/0},
+          {true, 2000, &offer/0},
+          {true, 1200, &use_slot/0},
+          {true, 2000, &configure/0},
+          {false, 700, &work/0},
+          {false, 600, &read_balances/0},
+          {false, 400, &read_settings/0}
         ],
         do: spawn(fn -> repeat(stops, pause, step) end)
 
@@ -165,7 +165,7 @@ defmodule Recipes do
 
     with :ok <- Starling.Map.put_new(Voters, "slots", key, name, owned_by: session) do
       from = now()
-      Process.sleep(400)
+      Process.sleep(600)
       to = now()
       # A suspended VM learns of a loss late, so only the entry shows that the slot has lasted.
       latest = Starling.Map.get_latest(Voters, "slots", key)

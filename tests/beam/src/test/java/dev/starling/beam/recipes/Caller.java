@@ -17,11 +17,12 @@ import java.util.stream.Collectors;
  * job last.
  */
 abstract class Caller implements AutoCloseable {
-  static final List<String> ACCOUNTS = List.of("ada", "bob", "eve", "joe");
+  static final List<String> ACCOUNTS =
+      List.of("ada", "bob", "eve", "joe", "kim", "lou", "max", "pat");
   static final long OPENING_BALANCE = 100;
   static final List<String> SETTINGS = List.of("db/host", "db/port", "db/user");
   static final int SLOTS = 2;
-  static final Duration SLOT_TIME = Duration.ofMillis(400);
+  static final Duration SLOT_TIME = Duration.ofMillis(600);
 
   /** The number of loops that each write {@code stopped} at their end. */
   static final int STOPPING_LOOPS = 4;
@@ -62,12 +63,12 @@ abstract class Caller implements AutoCloseable {
   abstract void configure(Map<String, String> values);
 
   final void start() {
-    repeat(true, 200, this::pay);
-    repeat(true, 1000, this::offer);
-    repeat(true, 700, this::useSlot);
-    repeat(true, 1000, this::changeSettings);
-    repeat(false, 400, this::work);
-    repeat(false, 300, () -> ledger.write("balances", balances().toArray()));
+    repeat(true, 400, this::pay);
+    repeat(true, 2000, this::offer);
+    repeat(true, 1200, this::useSlot);
+    repeat(true, 2000, this::changeSettings);
+    repeat(false, 700, this::work);
+    repeat(false, 600, () -> ledger.write("balances", balances().toArray()));
   }
 
   final String newId() {

@@ -40,7 +40,7 @@ final class HttpCaller extends Caller {
   void startWithReads() {
     start();
     repeat(
-        false, 200, () -> readSettings(() -> list(anyPort(), "settings", "&prefix=db/").values()));
+        false, 400, () -> readSettings(() -> list(anyPort(), "settings", "&prefix=db/").values()));
   }
 
   /** Lists a map, with all that was confirmed before. */

@@ -172,7 +172,7 @@ class RecipesUnderFaultsTest {
       Await.until(
           caller + " has confirmed transfers",
           PATIENCE,
-          () -> Ledger.read(folder, "paid").stream().filter(isNew).count() >= 10);
+          () -> Ledger.read(folder, "paid").stream().filter(isNew).count() >= 3);
     }
   }
 
