@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.function.Supplier;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
@@ -112,7 +113,7 @@ class TransactionsTest extends ThreeVoters {
   }
 
   private CompletionStage<?> repeat(
-      String who, Map<String, Integer> done, java.util.function.Supplier<CompletionStage<?>> call) {
+      String who, Map<String, Integer> done, Supplier<CompletionStage<?>> call) {
     return done.values().stream().mapToInt(it -> it).sum() >= 100
         ? CompletableFuture.completedStage(0)
         : call.get()
@@ -233,7 +234,7 @@ class TransactionsTest extends ThreeVoters {
             () -> map("b").entries("seat/"),
             () -> map("b").page(PageQuery.first(5)),
             () -> map("b").size(),
-            () -> map("b").asMap().containsKey("n"),
+            () -> assertFalse(map("b").asMap().containsKey("n")),
             () -> map("b").put("n", 1),
             () -> map("b").remove("n"),
             () -> map("b").getLatest("n"),

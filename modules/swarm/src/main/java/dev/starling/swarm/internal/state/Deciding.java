@@ -27,12 +27,12 @@ public final class Deciding implements AutoCloseable {
   Deciding(KeyCall call, CallKind kind) {
     this.call = call;
     this.kind = kind;
-    if (kind == CallKind.TRANSACTION && !anyTransaction) {
-      anyTransaction = true;
-    }
   }
 
   Deciding enter() {
+    if (kind == CallKind.TRANSACTION && !anyTransaction) {
+      anyTransaction = true;
+    }
     enclosing = INNERMOST.get();
     INNERMOST.set(this);
     return this;
