@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Reads and writes keys of etcd over gRPC, as its clients do. Its Java client jetcd is not used,
@@ -60,9 +61,37 @@ final class EtcdClient implements AutoCloseable {
 
   /** Writes if the key has a revision, which is 0 for an absent one. Returns whether it has. */
   boolean swap(String key, long revision, String value) {
-    Protobuf unchanged = new Protobuf().add(2, BY_REVISION).add(3, key).add(6, revision);
-    Protobuf put = new Protobuf().add(2, new Protobuf().add(1, key).add(2, value));
-    return call(TXN, new Protobuf().add(1, unchanged).add(2, put)).number(2) != 0;
+    return call(TXN, addSwap(new Protobuf(), key, revision, value)).number(2) != 0;
+  }
+
+  private static Protobuf addSwap(Protobuf transaction, String key, long revision, String value) {
+    return transaction
+        .add(1, new Protobuf().add(2, BY_REVISION).add(3, key).add(6, revision))
+        .add(2, new Protobuf().add(2, new Protobuf().add(1, key).add(2, value)));
+  }
+
+  /** Moves one between two numbers: reads both at once, and writes unless one has changed since. */
+  void transfer(String from, String to) {
+    Protobuf write;
+    do {
+      Protobuf reads = new Protobuf();
+      List.of(from, to)
+          .forEach(key -> reads.add(2, new Protobuf().add(1, new Protobuf().add(1, key))));
+      List<Protobuf> old =
+          call(TXN, reads).messages(3).stream()
+              .map(answer -> Protobuf.parse(Protobuf.parse(answer.bytes(1)).bytes(2)))
+              .toList();
+      write =
+          addSwap(
+              new Protobuf(), from, old.get(0).number(3), Long.toString(numberOf(old.get(0)) - 1));
+      addSwap(write, to, old.get(1).number(3), Long.toString(numberOf(old.get(1)) + 1));
+    } while (call(TXN, write).number(2) == 0);
+  }
+
+  /** Returns how many entries a linearizable read of a folder gives. Its name ends with a slash. */
+  int list(String folder) {
+    String end = folder.substring(0, folder.length() - 1) + (char) ('/' + 1);
+    return call(RANGE, new Protobuf().add(1, folder).add(2, end)).messages(2).size();
   }
 
   /** Returns a {@code KeyValue}, which is empty for an absent key. */
@@ -71,7 +100,8 @@ final class EtcdClient implements AutoCloseable {
   }
 
   private static long numberOf(Protobuf entry) {
-    return Long.parseLong("0" + new String(entry.bytes(5), StandardCharsets.UTF_8));
+    String text = new String(entry.bytes(5), StandardCharsets.UTF_8);
+    return text.isEmpty() ? 0 : Long.parseLong(text);
   }
 
   private Protobuf call(MethodDescriptor<byte[], byte[]> method, Protobuf request) {

@@ -61,8 +61,12 @@ final class LockBenchmark {
     void run() throws Exception;
   }
 
-  /** What is measured, and the steps before and after each sample. */
-  record Row(String name, int threads, Step cycle, Step before, Step after) {
+  /** What is measured, the steps before and after each sample, and one after each cycle. */
+  record Row(String name, int threads, Step cycle, Step before, Step after, Step untimed) {
+    Row(String name, int threads, Step cycle, Step before, Step after) {
+      this(name, threads, cycle, before, after, () -> {});
+    }
+
     Row(String name, Step cycle) {
       this(name, 1, cycle);
     }
@@ -97,6 +101,7 @@ final class LockBenchmark {
         long begin = System.nanoTime();
         cycle.run();
         nanos.add(System.nanoTime() - begin);
+        untimed.run();
       } while (System.nanoTime() - end < 0);
       return nanos.build();
     }

@@ -3,15 +3,17 @@ package dev.starling.benchmarks.leader;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A message of Protocol Buffers whose fields are integers or bytes, and occur at most once. */
+/** A message of Protocol Buffers whose fields are integers or bytes. Only the latter can repeat. */
 final class Protobuf {
   private static final int WITH_LENGTH = 2;
 
   private final Map<Integer, Long> numbers = new TreeMap<>();
-  private final Map<Integer, byte[]> bytes = new TreeMap<>();
+  private final Map<Integer, List<byte[]>> bytes = new TreeMap<>();
 
   static Protobuf parse(byte[] encoded) {
     Protobuf message = new Protobuf();
@@ -21,7 +23,7 @@ final class Protobuf {
       if ((tag & 7) == WITH_LENGTH) {
         byte[] content = new byte[(int) number];
         in.get(content);
-        message.bytes.put(tag >> 3, content);
+        message.add(tag >> 3, content);
       } else {
         message.numbers.put(tag >> 3, number);
       }
@@ -35,12 +37,15 @@ final class Protobuf {
   }
 
   Protobuf add(int field, String text) {
-    bytes.put(field, text.getBytes(StandardCharsets.UTF_8));
-    return this;
+    return add(field, text.getBytes(StandardCharsets.UTF_8));
   }
 
   Protobuf add(int field, Protobuf message) {
-    bytes.put(field, message.toBytes());
+    return add(field, message.toBytes());
+  }
+
+  private Protobuf add(int field, byte[] content) {
+    bytes.computeIfAbsent(field, _ -> new ArrayList<>(1)).add(content);
     return this;
   }
 
@@ -49,7 +54,11 @@ final class Protobuf {
   }
 
   byte[] bytes(int field) {
-    return bytes.getOrDefault(field, new byte[0]);
+    return bytes.getOrDefault(field, List.of(new byte[0])).getFirst();
+  }
+
+  List<Protobuf> messages(int field) {
+    return bytes.getOrDefault(field, List.of()).stream().map(Protobuf::parse).toList();
   }
 
   byte[] toBytes() {
@@ -58,10 +67,12 @@ final class Protobuf {
       writeVarint(out, field << 3);
       writeVarint(out, number);
     });
-    bytes.forEach((field, content) -> {
-      writeVarint(out, (field << 3) | WITH_LENGTH);
-      writeVarint(out, content.length);
-      out.writeBytes(content);
+    bytes.forEach((field, contents) -> {
+      for (byte[] content : contents) {
+        writeVarint(out, (field << 3) | WITH_LENGTH);
+        writeVarint(out, content.length);
+        out.writeBytes(content);
+      }
     });
     return out.toByteArray();
   }
