@@ -148,6 +148,8 @@ class CallbackThreadsTest {
       assertInstanceOf(
           TimeoutException.class,
           assertThrows(CompletionException.class, limited::join).getCause());
+      // The timer withdraws the call after it has woken this thread. This read waits for that.
+      assertEquals(Optional.empty(), map.getLatest("n"));
     } finally {
       go.release(64);
     }
