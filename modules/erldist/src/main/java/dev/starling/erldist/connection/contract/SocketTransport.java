@@ -3,6 +3,7 @@ package dev.starling.erldist.connection.contract;
 import dev.starling.erldist.connection.loop.BusyPoll;
 import dev.starling.erldist.connection.loop.NodeEventLoop;
 import dev.starling.erldist.connection.socket.TcpControl;
+import dev.starling.erldist.internal.SocketBuffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -102,11 +103,15 @@ public enum SocketTransport {
     return new ServerBootstrap()
         .group(loop)
         .channel(of(loop).serverSocket)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
+        .option(ChannelOption.RECVBUF_ALLOCATOR, accepts)
+        .childOption(ChannelOption.ALLOCATOR, SocketBuffers.POOL);
   }
 
   /** Returns a bootstrap for an outbound connection on {@code loop}. */
   public static Bootstrap client(EventLoop loop) {
-    return new Bootstrap().group(loop).channel(of(loop).socket);
+    return new Bootstrap()
+        .group(loop)
+        .channel(of(loop).socket)
+        .option(ChannelOption.ALLOCATOR, SocketBuffers.POOL);
   }
 }
