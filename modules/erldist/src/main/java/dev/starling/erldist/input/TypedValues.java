@@ -36,6 +36,8 @@ public final class TypedValues {
       Pattern.compile(NUMBER + EXPONENT + "\\h*(?:([kmgtp])i?)?(b|bytes?)?");
   private static final Pattern WHOLE = Pattern.compile("(-?)" + NUMBER + EXPONENT + "(k|ki)?");
 
+  private static final Pattern HEXADECIMAL = Pattern.compile("0x\\p{XDigit}{1,15}");
+
   /** In many countries, 1.000 is a thousand. */
   private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2}\\.000");
 
@@ -133,7 +135,7 @@ public final class TypedValues {
    */
   public static Optional<Long> whole(String text) {
     String value = normal(text);
-    if (value.matches("0x\\p{XDigit}{1,15}")) {
+    if (HEXADECIMAL.matcher(value).matches()) {
       return Optional.of(Long.parseLong(value.substring(2), 16));
     }
     Matcher form = WHOLE.matcher(value);
@@ -242,7 +244,8 @@ public final class TypedValues {
     if (value.length() > MAX_CHARACTERS) {
       return "";
     }
-    return (value.matches("\\+[^-]*") ? value.substring(1) : value).toLowerCase(Locale.ROOT);
+    return (value.startsWith("+") && !value.contains("-") ? value.substring(1) : value)
+        .toLowerCase(Locale.ROOT);
   }
 
   private static BigDecimal decimal(String digits) {

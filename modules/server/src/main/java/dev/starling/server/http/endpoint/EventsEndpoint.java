@@ -5,6 +5,8 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
+import dev.starling.core.api.Value;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -14,6 +16,7 @@ import dev.starling.server.http.transport.LimitCounters.Limit;
 import dev.starling.server.http.transport.Places;
 import dev.starling.server.json.EventJson;
 import dev.starling.server.json.Json;
+import dev.starling.server.json.OwnerJson;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.Mirroring;
@@ -23,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -36,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventsEndpoint implements Endpoint {
   public static final int MAX_READERS = 64;
+
+  /** The memory of a change without its key and values. */
+  private static final int CHANGE_BYTES = 256;
 
   private static final String DATA = "data: ";
 
@@ -194,16 +201,30 @@ public final class EventsEndpoint implements Endpoint {
     return (event instanceof EventsMissed ? "event: reset\n" : "") + data(EventJson.of(event));
   }
 
-  /** Same as {@link #fields(SwarmEvent)}, with the total of a counter or the owner of an entry. */
-  static String fields(SwarmEvent event, Swarm swarm) {
-    return switch (event) {
-      case SharedChanged change when change.kind() == SharedKind.COUNTER ->
-          data(
-              EventJson.ofCounter(change, Mirroring.read(() -> total(swarm, change.collection()))));
-      case SharedChanged change when change.kind() == SharedKind.MAP && change.after() != null ->
-          data(EventJson.ofMap(change, Mirroring.read(() -> Owners.after(change, swarm))));
-      default -> fields(event);
-    };
+  /** Adds an event to a log, with the present total of a counter or owner of an entry. */
+  static void append(EventLog log, SwarmEvent event, Swarm swarm) {
+    switch (event) {
+      case SharedChanged change when change.kind() == SharedKind.COUNTER -> {
+        Long total = Mirroring.read(() -> total(swarm, change.collection()));
+        log.append(data(EventJson.ofCounter(change, total)));
+      }
+      case SharedChanged change when change.kind() == SharedKind.MAP && change.after() != null -> {
+        Optional<OwnerJson> owner = Mirroring.read(() -> Owners.after(change, swarm));
+        log.append(() -> data(EventJson.ofMap(change, owner)), charsOf(change));
+      }
+      case SharedChanged change -> log.append(() -> fields(change), charsOf(change));
+      default -> log.append(fields(event));
+    }
+  }
+
+  /** Returns the characters that take as much memory as a change. */
+  private static long charsOf(SharedChanged change) {
+    long bytes = CHANGE_BYTES + bytesOf(change.before()) + bytesOf(change.after());
+    return change.key().length() + bytes / Character.BYTES;
+  }
+
+  private static long bytesOf(@Nullable Value value) {
+    return value == null ? 0 : ValueMemory.bytes(value);
   }
 
   /** Shares come and go in several events, so no client can tell the sum from them and a read. */

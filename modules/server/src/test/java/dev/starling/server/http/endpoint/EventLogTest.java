@@ -68,6 +68,27 @@ class EventLogTest {
   }
 
   @Test
+  void makesATextOnceAndOnlyForAReader() throws Exception {
+    List<String> made = new ArrayList<>();
+    log.append(() -> made.add("1") ? "1" : "", 1);
+    assertEquals(List.of(), made);
+
+    assertEquals(List.of("1"), read(0));
+    assertEquals(List.of("1"), read(0));
+    assertEquals(List.of("1"), made);
+  }
+
+  @Test
+  void keepsNoTextBeyondItsLimit() throws Exception {
+    List<String> made = new ArrayList<>();
+    log.append(() -> made.add("1") ? "x".repeat(20 << 20) : "", 1);
+
+    assertEquals(read(0), read(0));
+
+    assertEquals(2, made.size());
+  }
+
+  @Test
   void acceptsOnlyItsOwnIds() {
     append(1, 5);
 
