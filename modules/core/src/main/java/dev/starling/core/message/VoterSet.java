@@ -1,6 +1,7 @@
 package dev.starling.core.message;
 
 import dev.starling.core.api.Quorum;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -32,11 +33,18 @@ public record VoterSet(
   }
 
   public boolean hasSeat(long voter) {
-    return seats.stream().anyMatch(seat -> seat.voter() == voter);
+    for (int i = 0; i < seats.size(); i++) {
+      if (seats.get(i).voter() == voter) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public List<String> names() {
-    return seats.stream().map(Seat::node).toList();
+    String[] names = new String[seats.size()];
+    Arrays.setAll(names, i -> seats.get(i).node());
+    return List.of(names);
   }
 
   public boolean isProposal() {

@@ -189,15 +189,27 @@ final class Candidacy {
           .toArray();
     }
     // A seat counts once, also if two processes have a copy of its data directory.
-    Map<Long, Long> bySeat = new HashMap<>();
-    for (Grant grant : grants.values()) {
-      if (grant.voter() != electorate.voter.id()
-          && voters.hasSeat(grant.voter())
-          && counts(grant)) {
-        bySeat.merge(grant.voter(), grant.endNanos(), (a, b) -> a - b < 0 ? b : a);
+    long[] ends = new long[voters.seats().size()];
+    int count = 0;
+    for (VoterSet.Seat seat : voters.seats()) {
+      Grant last = seat.voter() == electorate.voter.id() ? null : lastGrantOf(seat.voter());
+      if (last != null) {
+        ends[count++] = last.endNanos();
       }
     }
-    return bySeat.values().stream().mapToLong(Long::longValue).toArray();
+    return Arrays.copyOf(ends, count);
+  }
+
+  private @Nullable Grant lastGrantOf(long voter) {
+    Grant last = null;
+    for (Grant grant : grants.values()) {
+      if (grant.voter() == voter
+          && (last == null || last.endNanos() - grant.endNanos() < 0)
+          && counts(grant)) {
+        last = grant;
+      }
+    }
+    return last;
   }
 
   /** Returns the nanoseconds until the quorum is lost if no lease is renewed. */
@@ -209,8 +221,11 @@ final class Candidacy {
       // A single voter renews its own vote, so that a long pause ends its term like any other.
       return sentNanos.getOrDefault(number, startNanos) + electorate.leaseNanos - now.nanos();
     }
-    long[] untilEnds =
-        Arrays.stream(voteEndsNanos()).map(end -> end - now.nanos()).sorted().toArray();
+    long[] untilEnds = voteEndsNanos();
+    for (int i = 0; i < untilEnds.length; i++) {
+      untilEnds[i] -= now.nanos();
+    }
+    Arrays.sort(untilEnds);
     int decisive = untilEnds.length - (quorum() - 1);
     return decisive < 0 ? 0 : untilEnds[decisive];
   }

@@ -3,6 +3,7 @@ package dev.starling.core.value;
 import static dev.starling.core.value.Values.VALUES;
 
 import dev.starling.core.api.Value;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,11 +56,11 @@ public record SharedEntry(Value value, long ttlMillis, @Nullable Owner owner) {
 
   /** Returns how long an entry lives after it was written, in milliseconds; 0 for ever. */
   public static long ttlMillis(Value.Dictionary stored) {
-    boolean plausible =
-        stored.entries().get(TTL) instanceof Value.Int ttl
-            && ttl.value().signum() > 0
-            && ttl.value().bitLength() < Long.SIZE;
-    return plausible ? Math.min(stored.integer("ttl"), MAX_TTL.toMillis()) : 0;
+    return stored.entries().get(TTL) instanceof Value.Int(BigInteger ttl)
+            && ttl.signum() > 0
+            && ttl.bitLength() < Long.SIZE
+        ? Math.min(ttl.longValue(), MAX_TTL.toMillis())
+        : 0;
   }
 
   /** Returns the value under which the entry is stored. */

@@ -72,7 +72,7 @@ public record SharedKey(SharedKind kind, String collection, String key) {
    */
   public static void checkName(String name) {
     int bytes = Texts.utf8Length(name);
-    if (bytes < 1 || bytes > MAX_NAME_BYTES || name.chars().anyMatch(Character::isISOControl)) {
+    if (bytes < 1 || bytes > MAX_NAME_BYTES || hasControl(name)) {
       throw new OverlayException(
           Reason.BAD_ID,
           "a name has 1 to "
@@ -81,6 +81,15 @@ public record SharedKey(SharedKind kind, String collection, String key) {
               + bytes
               + " bytes");
     }
+  }
+
+  private static boolean hasControl(String name) {
+    for (int i = 0; i < name.length(); i++) {
+      if (Character.isISOControl(name.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
