@@ -150,7 +150,9 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       Trouble.CUT,
       "transfer",
       leader(
-          "KeyWriter", "step.ofKeys()) { if (!parts", "step.ofKeys().subList(0, 1)) { if (!parts")),
+          "KeyWriter",
+          "if (parts.turns().allows(",
+          "if (found.size() > 1 || parts.turns().allows(")),
 
   SYNC_ASKS_NOBODY(
       0,

@@ -24,7 +24,7 @@ public final class Survey {
   }
 
   private final long number;
-  private final boolean urgent;
+  final boolean urgent;
   private final OverlayReplica replica;
   private final Requests requests;
   private final OverlayMembers members;

@@ -4,6 +4,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.Quickest;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -35,8 +36,8 @@ final class CatchUp {
   private long askedNanos;
   private @Nullable SyncViaLeader sync;
 
-  /** Whether a majority does not wait for the other quorum members. */
-  private final boolean quick;
+  /** Whom it asks first; null if a majority waits a moment for the other quorum members. */
+  private final @Nullable Quickest quickest;
 
   /** Whether the commander was of protocol 2 at the beginning, so that no proposal counts. */
   private final boolean underOlder;
@@ -50,8 +51,8 @@ final class CatchUp {
       Copies copies,
       DataQuorum quorum,
       LongSupplier ids,
-      boolean quick) {
-    this.quick = quick;
+      @Nullable Quickest quickest) {
+    this.quickest = quickest;
     this.voters = link.mandate.voterNames();
     this.underOlder = link.hasOlderCommander();
     this.link = link;
@@ -59,9 +60,13 @@ final class CatchUp {
     this.copies = copies;
     this.quorum = quorum;
     this.ids = ids;
-    this.survey = copies.beginSurvey(quick);
+    this.survey = copies.beginSurvey(isQuick());
     this.sinceNanos = now.nanos();
     this.askedNanos = now.nanos();
+  }
+
+  private boolean isQuick() {
+    return quickest != null;
   }
 
   /** How long a majority waits for the other quorum members. */
@@ -78,7 +83,10 @@ final class CatchUp {
   boolean advance(Now now, boolean again, Completeness own, boolean expectsMore) {
     if (proposals == null) {
       boolean surveyed = hasSurveyed(now, again, own) && !expectsMore;
-      if (!surveyed || quick || underOlder) {
+      if (surveyed && quickest != null && quorum.canSpareOne()) {
+        quickest.handleMajority(now, sinceNanos, () -> quorum.connected(survey::isCaughtUpWith));
+      }
+      if (!surveyed || isQuick() || underOlder) {
         return surveyed;
       }
       proposals = new ProposalWait(link, copies);
@@ -98,13 +106,13 @@ final class CatchUp {
    */
   boolean isOutdated() {
     return (proposals == null && !voters.equals(mandate.voterNames()))
-        || (!quick && mandate.commander() != null && underOlder != link.hasOlderCommander());
+        || (!isQuick() && mandate.commander() != null && underOlder != link.hasOlderCommander());
   }
 
   private boolean hasSurveyed(Now now, boolean again, Completeness own) {
     boolean step = untilStepNanos(now) <= 0;
     askedNanos = step ? now.nanos() : askedNanos;
-    for (String node : quorum.connected()) {
+    for (String node : toAsk(now)) {
       Completeness copy = survey.copyOf(node);
       survey.ask(
           now, node, copy == Completeness.LOADING ? step : again && copy != Completeness.WHOLE);
@@ -114,7 +122,7 @@ final class CatchUp {
       return commander != null && isCaughtUpViaLeader(now, commander);
     }
     if (!quorum.isAllHeard(survey::isCaughtUpWith)) {
-      return (quick || now.nanos() - sinceNanos >= graceNanos())
+      return (isQuick() || now.nanos() - sinceNanos >= graceNanos())
           && isProven(now, own)
           && !awaitsPredecessor();
     }
@@ -131,6 +139,11 @@ final class CatchUp {
       return !awaitsNext && quorum.isQuorum(true, node -> has(node, Completeness.PARTIAL));
     }
     return isCaughtUpViaLeader(now, commander);
+  }
+
+  private List<String> toAsk(Now now) {
+    List<String> first = quickest == null ? List.of() : quickest.toAsk(now, sinceNanos);
+    return first.isEmpty() ? quorum.connected() : quorum.connected(first::contains);
   }
 
   private boolean isCaughtUpViaLeader(Now now, Commander commander) {
@@ -200,7 +213,10 @@ final class CatchUp {
 
   long untilNextNanos(Now now) {
     long graceLeftNanos = sinceNanos + graceNanos() - now.nanos();
-    return Math.min(untilStepNanos(now), graceLeftNanos > 0 ? graceLeftNanos : Long.MAX_VALUE);
+    long slowNanos = quickest == null ? Long.MAX_VALUE : quickest.untilSlowNanos(now, sinceNanos);
+    return Math.min(
+        Math.min(untilStepNanos(now), slowNanos),
+        graceLeftNanos > 0 ? graceLeftNanos : Long.MAX_VALUE);
   }
 
   void end() {

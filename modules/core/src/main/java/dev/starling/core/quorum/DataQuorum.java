@@ -22,9 +22,27 @@ final class DataQuorum {
 
   /** Returns the connected voters; all connected members unless the voters can spare one. */
   List<String> connected() {
-    List<String> voters = mandate.voterNames();
-    return (voters.size() < 3 ? copies.members() : voters)
-        .stream().filter(copies::isSource).toList();
+    return connected(_ -> true);
+  }
+
+  boolean canSpareOne() {
+    return mandate.voterNames().size() >= 3;
+  }
+
+  /** Returns those of them that keep these writes. */
+  List<String> keepers(VersionVector writes) {
+    return connected(node -> copies.isKeptBy(node, writes));
+  }
+
+  /** Returns those of them that a test accepts. */
+  List<String> connected(Predicate<String> test) {
+    List<String> accepted = new ArrayList<>();
+    for (String node : canSpareOne() ? mandate.voterNames() : copies.members()) {
+      if (copies.isSource(node) && test.test(node)) {
+        accepted.add(node);
+      }
+    }
+    return accepted;
   }
 
   /**
@@ -110,7 +128,7 @@ final class DataQuorum {
 
   /** Returns whether {@code has} accepts each quorum member that this node hears. */
   boolean isAllHeard(Predicate<String> has) {
-    return connected().stream().allMatch(node -> has.test(node) || !hears(node));
+    return connected(node -> !has.test(node) && hears(node)).isEmpty();
   }
 
   /**

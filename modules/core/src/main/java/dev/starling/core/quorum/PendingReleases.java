@@ -3,6 +3,7 @@ package dev.starling.core.quorum;
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.Quickest;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
@@ -47,6 +48,11 @@ public final class PendingReleases {
 
   private long connectedNanos;
 
+  private final Quickest quickest = new Quickest();
+
+  /** When the last release has ended; null before the first. */
+  private @Nullable Long endedNanos;
+
   PendingReleases(CommanderLink link, Copies copies, DataQuorum quorum, LongSupplier ids) {
     this.link = link;
     this.mandate = link.mandate;
@@ -60,18 +66,19 @@ public final class PendingReleases {
       Now now,
       VersionVector changes,
       @Nullable WriteGuard writeGuard,
+      boolean forAll,
       BooleanSupplier waits,
       Secured to) {
-    Release release = new Release(now, changes, writeGuard, waits, to);
+    Release release = new Release(now, changes, writeGuard, forAll, waits, to);
     if (!release.ofOthers.isEmpty()) {
       copies.sync();
     }
-    // Also if a majority has them, since the next holder may be on another node.
-    release.hurryOwn(now);
     if (release.isComplete() && isKnownSafe(now, changes)) {
+      release.spreadOwn(now);
       copies.handleSecured(changes);
       return false;
     }
+    release.hurryOwn(now);
     releases.add(release);
     connect(now);
     return true;
@@ -153,7 +160,9 @@ public final class PendingReleases {
     releases.remove(release);
     if (safe != null) {
       copies.handleSecured(safe);
+      quickest.handleMajority(now, release.stalledNanos(), () -> quorum.keepers(safe));
     }
+    endedNanos = now.nanos();
     release.to.done(now, safe);
   }
 
@@ -186,6 +195,7 @@ public final class PendingReleases {
     final long sinceNanos;
     final BooleanSupplier waits;
     final Secured to;
+    final boolean forAll;
     VersionVector changes;
 
     /** Only the oldest release asks, since the commander takes one request of a node at a time. */
@@ -204,8 +214,10 @@ public final class PendingReleases {
         Now now,
         VersionVector changes,
         @Nullable WriteGuard writeGuard,
+        boolean forAll,
         BooleanSupplier waits,
         Secured to) {
+      this.forAll = forAll;
       this.sinceNanos = now.nanos();
       this.changes = changes;
       this.ofOthers = changes.newerThan(copies.ownChanges());
@@ -236,9 +248,32 @@ public final class PendingReleases {
       return patient;
     }
 
+    /** Returns since when it has waited, while no release before it has ended. */
+    long stalledNanos() {
+      return endedNanos != null && endedNanos - sinceNanos > 0 ? endedNanos : sinceNanos;
+    }
+
+    private boolean hasOwn() {
+      return changes.size() > ofOthers.size();
+    }
+
     void hurryOwn(Now now) {
-      if (changes.size() > ofOthers.size()) {
+      if (!hasOwn()) {
+        return;
+      } else if (!quorum.canSpareOne() || !isPatient(now)) {
         copies.hurryOwnWrites(now);
+        return;
+      }
+      List<String> first = quickest.toAsk(now, stalledNanos());
+      alarm.setWithin(now, quickest.untilSlowNanos(now, stalledNanos()));
+      copies.hurryOwnWrites(now, first.isEmpty() ? quorum.connected() : first);
+      spreadOwn(now);
+    }
+
+    /** Also if a majority has them, since the next holder may be on another node. */
+    void spreadOwn(Now now) {
+      if (forAll && hasOwn()) {
+        copies.sendAtOnce(now);
       }
     }
 

@@ -60,6 +60,7 @@ public final class QuorumClient {
    *
    * @param writeGuard a lease whose writes are also awaited if it {@linkplain WriteGuard#holdsBack
    *     holds them back}
+   * @param forAll whether the members that no majority needs get them without a pause, too
    * @param waits whether the caller is still interested
    * @param to is called in a later {@link #update}
    * @return false if they would already, and {@code to} will not be called
@@ -68,9 +69,10 @@ public final class QuorumClient {
       Now now,
       VersionVector changes,
       @Nullable WriteGuard writeGuard,
+      boolean forAll,
       BooleanSupplier waits,
       PendingReleases.Secured to) {
-    return releases.add(now, changes, writeGuard, waits, to);
+    return releases.add(now, changes, writeGuard, forAll, waits, to);
   }
 
   /** Returns whether changes that were to be secured at that time still wait. */

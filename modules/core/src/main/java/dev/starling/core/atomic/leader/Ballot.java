@@ -151,7 +151,7 @@ public final class Ballot implements Engine {
     Value.Dictionary head = new Head(writer, last, closed).toStored();
     items.add(new Item(AtomicEntries.HEAD, unapplied.stamp() + 1, head, 0, null));
     store.stageTogether(now, items);
-    parts.batches().propose(now, needs, ifConfirmed(then));
+    parts.batches().announce(now, needs, ifConfirmed(then));
   }
 
   private Batches.Waiter ifConfirmed(Consumer<Now> then) {
@@ -187,6 +187,7 @@ public final class Ballot implements Engine {
     }
     if ((phase == Phase.SETTLED || phase == Phase.OPEN) && older.mayFollow(now)) {
       phase = Phase.DRAINING;
+      keys.commit(now);
     }
     if (phase == Phase.SETTLED) {
       phase = Phase.OPEN;
@@ -263,7 +264,7 @@ public final class Ballot implements Engine {
   public void commit(Now now) {
     assert phase == Phase.OPEN : "only an open ballot proposes";
     keys.sweep(now);
-    keys.commit(now);
+    keys.commitIfDue(now);
     if (store.atomicEntries().hasProposals() && now.nanos() - dropNanos >= 0) {
       dropVoid(now);
     }
@@ -280,7 +281,7 @@ public final class Ballot implements Engine {
     }
     if (!removals.isEmpty()) {
       store.stageTogether(now, removals.stream().distinct().toList());
-      parts.batches().propose(now, VersionVector.EMPTY, (then, outcome, written) -> {});
+      parts.batches().announce(now, VersionVector.EMPTY, (then, outcome, written) -> {});
     }
   }
 
@@ -290,11 +291,15 @@ public final class Ballot implements Engine {
 
   @Override
   public Value.@Nullable Dictionary valueOf(Now now, OverlayKey key) {
-    return Turns.valueOf(unapplied.present(now, key));
+    if (unapplied.isFresh(key)) {
+      keys.commit(now); // A function runs only once, so its value must outlast a handover.
+    }
+    return Turns.valueOf(unapplied.find(now, key).present());
   }
 
   @Override
   public void stop(Now now) {
     phase = Phase.OUTDATED;
+    keys.drop(now);
   }
 }

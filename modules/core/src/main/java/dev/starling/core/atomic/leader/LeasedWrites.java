@@ -46,7 +46,7 @@ public final class LeasedWrites {
   }
 
   boolean last(Now now, String holder, List<LeaseId> leases) {
-    return leases.stream().allMatch(lease -> table.lasts(now, holder, lease));
+    return leases.isEmpty() || leases.stream().allMatch(it -> table.lasts(now, holder, it));
   }
 
   /** Returns 0 if a lease has ended for good; otherwise when to ask again. */

@@ -19,6 +19,12 @@ final class Pipeline {
   /** Each batch can have a proposal, and so slots in every store. */
   private static final int MAX_BATCHES = 1_024;
 
+  /**
+   * For so long, a batch gathers calls while an earlier one waits. Its proposal would not leave
+   * sooner anyway, since awaited changes wait as long for the answer to those before.
+   */
+  private static final long GATHER_NANOS = 2_000_000;
+
   /** Gets the outcome of a batch. */
   interface Waiter {
     /**
@@ -51,6 +57,7 @@ final class Pipeline {
   private final Deque<Batch> waiting = new ArrayDeque<>();
   private @Nullable Dot last;
   private boolean failed;
+  private long addedNanos;
 
   Pipeline(Engine.Parts parts, Unapplied unapplied) {
     this.parts = parts;
@@ -63,6 +70,11 @@ final class Pipeline {
 
   boolean isFull() {
     return waiting.size() >= MAX_BATCHES;
+  }
+
+  /** Returns for how long the next batch should gather further calls; 0 or less if not at all. */
+  long untilNextNanos(Now now) {
+    return waiting.isEmpty() ? 0 : addedNanos + GATHER_NANOS - now.nanos();
   }
 
   /** Returns the last change that was applied; null if none was. */
@@ -83,6 +95,7 @@ final class Pipeline {
   void add(Now now, @Nullable Proposal proposal, VersionVector needs, Waiter waiter) {
     Batch batch = new Batch(proposal, needs, parts.mandate().hasVoters(), waiter);
     waiting.add(batch);
+    addedNanos = now.nanos();
     if (proposal != null) {
       parts.store().stageTogether(now, proposal.toItems());
       assert proposal.equals(readBack(proposal)) : "a successor would apply another delta";

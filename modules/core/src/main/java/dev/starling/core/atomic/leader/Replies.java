@@ -42,7 +42,7 @@ public final class Replies {
    * The same after a majority has its batch.
    *
    * @param secured that batch, with what it has read
-   * @param applied deltas that are on their way to all members but leaves
+   * @param applied deltas that this node has applied for it
    */
   public void confirm(
       Now now, Caller to, Reply reply, VersionVector secured, VersionVector applied) {
@@ -55,6 +55,8 @@ public final class Replies {
       if (!copies.isSource(to.node)
           || !copies.isConfirmedBy(to.node, secured.newerThan(copies.ownChanges()))) {
         copies.askToKeep(now, to.node, written, false);
+      } else {
+        copies.sendAtOnce(now, to.node);
       }
     }
   }

@@ -42,6 +42,22 @@ final class Unapplied {
   private record Latest(
       List<Dot> replaced, List<Write<OverlayKey, Value.Dictionary>> writes, long upTo) {}
 
+  /**
+   * What a key has after all changes.
+   *
+   * @param dots those of its writes, once all proposals are applied
+   * @param present null if it is absent, or its life is over
+   * @param isStale whether it still has an entry whose life is over
+   */
+  record Found(
+      OverlayKey key,
+      List<Dot> dots,
+      @Nullable Write<OverlayKey, Value.Dictionary> present,
+      boolean isStale) {}
+
+  /** The next value of a key; null to remove it. */
+  record Next(Found old, Value.@Nullable Dictionary value) {}
+
   private final Replica writer;
   private final StampedWrites store;
   private final ProposedWrites applier;
@@ -86,6 +102,10 @@ final class Unapplied {
     return !fresh.isEmpty();
   }
 
+  boolean isFresh(OverlayKey key) {
+    return fresh.containsKey(key);
+  }
+
   /** Returns whether the next proposal should take no further call. */
   boolean isFull() {
     return Math.max(listBytes, freshBytes / 2) >= Proposal.FULL_LIST_BYTES;
@@ -106,35 +126,41 @@ final class Unapplied {
     return dot.replica().equals(writer);
   }
 
-  /**
-   * Returns the write that a key has after all changes; null if it is absent or its life is over.
-   */
-  @Nullable Write<OverlayKey, Value.Dictionary> present(Now now, OverlayKey key) {
+  Found find(Now now, OverlayKey key) {
+    List<Dot> dots = new ArrayList<>(1);
+    Write<OverlayKey, Value.Dictionary> newest = null;
+    for (var write : writes(key)) {
+      dots.add(write.dot());
+      newest = newest == null || NEWER.compare(write, newest) > 0 ? write : newest;
+    }
     Change change = fresh.get(key);
     if (change != null) {
       Value.Dictionary value = change.value();
-      return value == null ? null : new Write<>(new Dot(writer, counter + 1), stamp, key, value);
+      Dot dot = new Dot(writer, counter + 1);
+      return new Found(
+          key, dots, value == null ? null : new Write<>(dot, stamp, key, value), false);
     }
-    return writes(key).stream()
-        .max(NEWER)
-        .filter(write -> !applier.hasExpired(now, write) && !leased.isOrphan(now, write.value()))
-        .orElse(null);
-  }
-
-  /** Returns whether a key still has an entry whose life is over. */
-  boolean isStale(Now now, OverlayKey key) {
-    return !fresh.containsKey(key) && present(now, key) == null && !writes(key).isEmpty();
+    boolean isStale =
+        newest != null && (applier.hasExpired(now, newest) || leased.isOrphan(now, newest.value()));
+    return new Found(key, dots, isStale ? null : newest, isStale);
   }
 
   /**
-   * Changes the keys of a call. A null value removes one.
+   * Changes the keys of a call, which were found since the last change.
    *
    * @throws OverlayException if the store would not take the changes; nothing changes then
    */
-  void change(Now now, Map<OverlayKey, Value.@Nullable Dictionary> values) {
+  void change(Now now, List<Next> values) {
     List<Change> changes = new ArrayList<>(values.size());
-    values.forEach((key, value) -> changes.add(changeOf(key, value, values.size())));
-    check(now, changes);
+    long moreBytes = 0;
+    for (Next next : values) {
+      Found old = next.old();
+      Change change = Change.of(old.key(), old.dots(), next.value(), values.size());
+      changes.add(change);
+      var present = old.present();
+      moreBytes += bytesOf(change) - bytesOf(old.key(), present == null ? null : present.value());
+    }
+    check(now, changes, moreBytes);
     for (Change change : changes) {
       Change before = fresh.get(change.key());
       if (before != null) {
@@ -147,14 +173,11 @@ final class Unapplied {
     }
   }
 
-  private void check(Now now, List<Change> changes) {
+  private void check(Now now, List<Change> changes, long moreBytes) {
     Map<OverlayKey, Value.Dictionary> written = HashMap.newHashMap(changes.size());
     long listed = 0;
-    long moreBytes = 0;
     for (Change change : changes) {
-      Write<OverlayKey, Value.Dictionary> old = present(now, change.key());
       listed += change.listBytes();
-      moreBytes += bytesOf(change) - bytesOf(change.key(), old == null ? null : old.value());
       Value.Dictionary value = change.value();
       if (value != null) {
         checkCollisions(change.key(), written.keySet());
@@ -188,11 +211,9 @@ final class Unapplied {
 
   /** The same for a hidden entry, or a removal, which no limit refuses. */
   void set(OverlayKey key, Value.@Nullable Dictionary value) {
-    add(changeOf(key, value, 1));
-  }
-
-  private Change changeOf(OverlayKey key, Value.@Nullable Dictionary value, int changes) {
-    return Change.of(key, writes(key).stream().map(Write::dot).toList(), value, changes);
+    List<Dot> replaced = new ArrayList<>(1);
+    writes(key).forEach(write -> replaced.add(write.dot()));
+    add(Change.of(key, replaced, value, 1));
   }
 
   private boolean isChanged(OverlayKey key) {
