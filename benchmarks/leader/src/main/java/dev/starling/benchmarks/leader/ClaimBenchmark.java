@@ -4,11 +4,8 @@ import dev.starling.benchmarks.leader.LockBenchmark.Row;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -63,10 +60,7 @@ final class ClaimBenchmark {
 
   /** The entries expire, since the voters have small heaps. */
   private static boolean put(String url) throws IOException {
-    HttpURLConnection request = open("PUT", url + "?ttlMs=5000");
-    request.setRequestProperty("If-None-Match", "*");
-    var unused = send(request, "1");
-    return request.getResponseCode() / 100 == 2;
+    return !HttpCall.of("PUT", url + "?ttlMs=5000", Map.of("If-None-Match", "*"), "1").isRefused();
   }
 
   private static boolean transact(String gateway, String key) throws IOException {
@@ -77,21 +71,6 @@ final class ClaimBenchmark {
             + ",\"target\":\"CREATE\",\"createRevision\":0}],\"success\":[{\"requestPut\":{"
             + name
             + ",\"value\":\"MQ==\"}}]}";
-    return send(open("POST", gateway + "/v3/kv/txn"), body).contains("\"succeeded\":true");
-  }
-
-  private static HttpURLConnection open(String method, String url) throws IOException {
-    HttpURLConnection request = (HttpURLConnection) URI.create(url).toURL().openConnection();
-    request.setRequestMethod(method);
-    request.setRequestProperty("Content-Type", "application/json");
-    request.setDoOutput(true);
-    return request;
-  }
-
-  private static String send(HttpURLConnection request, String body) throws IOException {
-    request.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-    try (InputStream answer = request.getInputStream()) {
-      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-    }
+    return HttpCall.post(gateway + "/v3/kv/txn", body).body().contains("\"succeeded\":true");
   }
 }

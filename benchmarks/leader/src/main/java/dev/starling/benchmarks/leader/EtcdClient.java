@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads and writes keys of etcd over gRPC, as its clients do. Its Java client jetcd is not used,
@@ -51,12 +52,16 @@ final class EtcdClient implements AutoCloseable {
     return numberOf(read(key));
   }
 
-  /** Adds one by compare-and-swap: reads, and writes unless the key has changed since. */
   void increment(String key) {
+    replace(key, old -> Long.toString(numberOf(old) + 1));
+  }
+
+  /** Compare-and-swap: reads a {@code KeyValue}, and writes unless the key has changed since. */
+  void replace(String key, Function<Protobuf, String> next) {
     Protobuf old;
     do {
       old = read(key);
-    } while (!swap(key, old.number(3), Long.toString(numberOf(old) + 1)));
+    } while (!swap(key, old.number(3), next.apply(old)));
   }
 
   /** Writes if the key has a revision, which is 0 for an absent one. Returns whether it has. */

@@ -31,6 +31,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -246,12 +247,16 @@ final class LockBenchmark {
     private Voter() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      SwarmBuilder node = node(arguments[0]);
-      if (Boolean.parseBoolean(arguments[1])) {
-        node.dataDirectory(Path.of(arguments[0]));
-      }
-      SwarmServer.builder(node::start).http(httpAddress(arguments[0])).start();
+      var _ = start(arguments[0], Boolean.parseBoolean(arguments[1]));
       Thread.currentThread().join();
+    }
+
+    static Swarm start(String name, boolean hasDisk) {
+      SwarmBuilder node = node(name);
+      if (hasDisk) {
+        node.dataDirectory(Path.of(name));
+      }
+      return SwarmServer.builder(node::start).http(httpAddress(name)).start().swarm();
     }
   }
 
@@ -267,12 +272,26 @@ final class LockBenchmark {
     for (String voter : VOTERS) {
       Processes.java(voter, Voter.class, List.of(voter, Boolean.toString(disks)));
     }
-    Swarm client = startClient("client");
+    return awaitVoters(startClient("client"), VOTERS.size());
+  }
+
+  /** Starts two voters, and then the third in this process. All have disks. */
+  static Swarm startAsFollower() throws Exception {
+    for (String voter : VOTERS.subList(0, 2)) {
+      Processes.java(voter, Voter.class, List.of(voter, "true"));
+    }
+    awaitVoters(startClient("client"), 2).close();
+    return awaitVoters(Voter.start(VOTERS.get(2), true), VOTERS.size());
+  }
+
+  /** Returns a node once it is ready, and knows the leader and so many voters. */
+  static Swarm awaitVoters(Swarm client, int voters) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
-    while (client.topology().commander().isEmpty()
-        || client.topology().voters().seats().size() < VOTERS.size()) {
+    while (!client.readiness().isReady()
+        || client.topology().commander().isEmpty()
+        || client.topology().voters().seats().size() < voters) {
       if (System.nanoTime() - end > 0) {
-        throw new IllegalStateException("there are no three voters; see voter-*.log");
+        throw new IllegalStateException("there are too few voters; see voter-*.log");
       }
       Thread.sleep(100);
     }
@@ -322,8 +341,10 @@ final class LockBenchmark {
   }
 
   /** The rows take turns, so that a change of the machine's speed concerns all of them. */
-  static void measure(String title, List<Row> rows, long seconds, int samples, long warmUpSeconds)
+  static void measure(String title, List<Row> known, long seconds, int samples, long warmUpSeconds)
       throws Exception {
+    Pattern wanted = Pattern.compile(System.getenv().getOrDefault("ROWS", ""));
+    List<Row> rows = known.stream().filter(row -> wanted.matcher(row.name()).find()).toList();
     List<List<long[]>> results = new ArrayList<>();
     for (Row row : rows) {
       long[] unused = row.sample(warmUpSeconds);

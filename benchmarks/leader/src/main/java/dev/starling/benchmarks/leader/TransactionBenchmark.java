@@ -78,7 +78,7 @@ final class TransactionBenchmark {
       sum += balance;
       moved += Math.abs(balance);
     }
-    if (sum != 0 || moved == 0) {
+    if (sum != 0 || (moved == 0 && System.getenv("ROWS") == null)) {
       throw new IllegalStateException(bank + " has the sum " + sum + " after moving " + moved);
     }
   }

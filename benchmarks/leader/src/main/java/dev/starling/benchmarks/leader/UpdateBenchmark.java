@@ -4,15 +4,9 @@ import dev.starling.benchmarks.leader.LockBenchmark.Row;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -152,39 +146,21 @@ final class UpdateBenchmark {
     }
   }
 
-  /** Each thread has a process of {@code update.exs} make its call. */
-  private static final class Elixir implements Numbers {
-    private final BlockingQueue<Socket> idle = new ArrayBlockingQueue<>(THREADS);
-    private final SharedMap<Integer, Long> map;
-
+  private record Elixir(ElixirCallers callers, SharedMap<Integer, Long> map) implements Numbers {
     Elixir(Swarm swarm) throws IOException {
-      map = swarm.map("elixir", Integer.class, Long.class);
-      try (ServerSocket server = new ServerSocket(0, THREADS, InetAddress.getLoopbackAddress())) {
-        server.setSoTimeout(120_000);
-        List<String> command = new ArrayList<>(List.of("elixir", "--name", "elixir@127.0.0.1"));
-        command.addAll(List.of("--cookie", LockBenchmark.COOKIE, "../../update.exs"));
-        command.add(swarm.topology().commander().orElseThrow().node());
-        command.addAll(List.of("" + server.getLocalPort(), "" + THREADS));
-        Processes.start("elixir", command);
-        while (idle.size() < THREADS) {
-          idle.add(server.accept());
-        }
-      }
+      this(
+          new ElixirCallers(swarm.topology().commander().orElseThrow().node(), THREADS),
+          swarm.map("elixir", Integer.class, Long.class));
     }
 
     @Override
     public void increment(int key) throws IOException {
-      Socket socket = idle.remove();
-      socket.getOutputStream().write((key + "\n").getBytes(StandardCharsets.UTF_8));
-      if (socket.getInputStream().read() < 0) {
-        throw new IllegalStateException("an update has failed; see elixir.log");
-      }
-      idle.add(socket);
+      callers.call("add", "elixir", "" + key);
     }
 
     @Override
     public long get(int key) {
-      return map.get(key).orElse(0L);
+      return map.getLatest(key).orElse(0L);
     }
   }
 
