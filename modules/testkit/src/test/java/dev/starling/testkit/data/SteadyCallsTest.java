@@ -149,9 +149,11 @@ class SteadyCallsTest {
   }
 
   @Test
-  void aFewCallsInARowReachAllNodesAtOnce() {
-    for (int key = 0; key < 10; key++) {
-      await(map("caller").async().putIfAbsent(key, 1));
+  void aFewCallsOfANodeReachAllAtOnceBesideTheSteadyOnesOfAnother() {
+    claimSteadily(map("caller"));
+
+    for (int key = -10; key < 0; key++) {
+      await(map("b").async().putIfAbsent(key, 1));
       swarm.advance(ofMillis(1));
       assertTrue(map("reader").get(key).isPresent());
     }
