@@ -256,7 +256,7 @@ write_archive() {
     # Without the sync, a power cut can leave an incomplete file under the final name, on which each JVM crashes.
     nice -n 19 "$BASH" "$home/app/class-archive.sh" "$home/runtime/bin/java" "$home/app/starling-app.jar" "$work/new" &&
       touch -r time new && { sync new || sync; } && is_current new && mv -f new "$archive"
-  ) >"$work/log" 2>&1 &
+  ) >>"$work/log" 2>&1 &
   worker=$!
   set +m
   while kill -0 "$worker"; do
