@@ -25,6 +25,9 @@ public final class PendingReleases {
   /** A release waits for at most this many leases of the commander. Then its holder has failed. */
   public static final int RELEASE_LEASES = 12;
 
+  /** The voters that were not needed sync after this time, since one may be all that is left. */
+  private static final long SPARE_NANOS = 40_000_000;
+
   /** Gets the end of a wait. */
   public interface Secured {
     /**
@@ -49,6 +52,7 @@ public final class PendingReleases {
   private long connectedNanos;
 
   private final Quickest quickest = new Quickest();
+  private final Alarm spares = new Alarm();
 
   /** When the last release has ended; null before the first. */
   private @Nullable Long endedNanos;
@@ -94,9 +98,10 @@ public final class PendingReleases {
   }
 
   long untilNextNanos(Now now) {
+    long untilNanos = spares.untilNanos(now);
     return releases.isEmpty()
-        ? Long.MAX_VALUE
-        : Math.min(alarm.untilNanos(now), untilConnectingNanos(now));
+        ? untilNanos
+        : Math.min(untilNanos, Math.min(alarm.untilNanos(now), untilConnectingNanos(now)));
   }
 
   void handleAnswer(Answer answer) {
@@ -114,6 +119,9 @@ public final class PendingReleases {
   /** Releases end in order, but one that needs only own writes overtakes those that need more. */
   void update(Now now) {
     alarm.take(now);
+    if (spares.take(now)) {
+      copies.hurryOwnWrites(now, quorum.connected());
+    }
     if (releases.isEmpty()) {
       return;
     }
@@ -266,6 +274,7 @@ public final class PendingReleases {
       }
       List<String> first = quickest.toAsk(now, stalledNanos());
       alarm.setWithin(now, quickest.untilSlowNanos(now, stalledNanos()));
+      spares.setWithin(now, first.isEmpty() ? Long.MAX_VALUE : SPARE_NANOS);
       copies.hurryOwnWrites(now, first.isEmpty() ? quorum.connected() : first);
       spreadOwn(now);
     }

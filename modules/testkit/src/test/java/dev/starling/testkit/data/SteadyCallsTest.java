@@ -121,6 +121,19 @@ class SteadyCallsTest {
     assertTrue(syncs < 3, "syncs: " + syncs);
   }
 
+  @ParameterizedTest
+  @CsvSource({"a", "b", "c"})
+  void anyVoterHasAllButTheLastBatchOnItsDiskSoon(String voter) {
+    claimSteadily(map("caller"));
+    stops = true;
+    swarm.advance(ofMillis(60));
+
+    swarm.nodes().forEach(swarm::cutPower);
+    swarm.start(voter);
+
+    assertTrue(map(voter).size() >= made - 1, map(voter).size() + " of " + made);
+  }
+
   @Test
   void entriesThatExpireAllTheTimeShareTheSyncsOfTheirRemovals() {
     claimSteadily(map("caller").expireAfterWrite(ofMillis(200)));
