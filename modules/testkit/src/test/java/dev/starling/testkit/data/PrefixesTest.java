@@ -101,7 +101,7 @@ class PrefixesTest extends ThreeVoters {
     swarm.nodes().forEach(node -> swarm.configure(node, it -> it.dataDirectory(Path.of("data"))));
     swarm.start("a", "b", "c");
     map("c").putIfAbsent("k0", 0);
-    swarm.advance(ofSeconds(5));
+    swarm.advance(ofSeconds(6)); // A voter syncs the result within five seconds.
     swarm.cutPower("c");
     IntStream.range(1, 32).forEach(i -> map("b").putIfAbsent("k" + i, i));
     await(map("b").withAck(Ack.MAJORITY).put("plain", 1));
