@@ -37,13 +37,14 @@ public final class Texts {
   }
 
   private static boolean isAscii(String text) {
-    if (text.length() > LONG_TEXT) {
+    int length = text.length();
+    if (length > LONG_TEXT) {
       // The JVM copies and compares many bytes at a time, which is ten times as fast as a loop.
       return text.equals(
           new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
     int bits = 0;
-    for (int i = 0; i < text.length(); i++) {
+    for (int i = 0; i < length; i++) {
       bits |= text.charAt(i); // Without a branch, since most text is ASCII.
     }
     return bits < 0x80;

@@ -112,6 +112,10 @@ public final class PendingReleases {
     }
   }
 
+  boolean isWaiting() {
+    return !releases.isEmpty();
+  }
+
   boolean hasWaitedSince(long nanos) {
     return !releases.isEmpty() && nanos - releases.get(0).sinceNanos >= 0;
   }

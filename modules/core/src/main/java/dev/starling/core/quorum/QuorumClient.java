@@ -75,6 +75,11 @@ public final class QuorumClient {
     return releases.add(now, changes, writeGuard, forAll, waits, to);
   }
 
+  /** Returns whether any changes wait to be secured. */
+  public boolean isWaiting() {
+    return releases.isWaiting();
+  }
+
   /** Returns whether changes that were to be secured at that time still wait. */
   public boolean hasWaitedSince(long nanos) {
     return releases.hasWaitedSince(nanos);

@@ -25,8 +25,10 @@ public final class Alarm {
 
   /** Returns whether the alarm is due, and then clears it. */
   public boolean take(Now now) {
-    boolean due = untilNanos(now) <= 0;
-    set &= !due;
-    return due;
+    if (!set || dueNanos - now.nanos() > 0) {
+      return false;
+    }
+    set = false;
+    return true;
   }
 }
