@@ -73,9 +73,18 @@ final class PingLog {
     }
   }
 
+  /** Links are sampled just after a ping has left, so that one is usually open. */
+  private boolean hasLostNone(long nowNanos) {
+    int last = Math.floorMod(next - 1, KEPT);
+    return unanswered == 0
+        || (unanswered == 1
+            && results[last] == Result.OPEN
+            && nowNanos - sentNanos[last] < LOST_AFTER_NANOS);
+  }
+
   /** Returns the share of lost pings among those that are decided, 0 to 1. */
   double loss(long nowNanos) {
-    if (unanswered == 0) {
+    if (hasLostNone(nowNanos)) {
       return 0;
     }
     int lost = 0;
@@ -97,7 +106,7 @@ final class PingLog {
    * as one lost ping of {@value #KEPT}, however long it was.
    */
   double lossOfLink(long nowNanos) {
-    if (unanswered == 0) {
+    if (hasLostNone(nowNanos)) {
       return 0;
     }
     int outages = 0;
