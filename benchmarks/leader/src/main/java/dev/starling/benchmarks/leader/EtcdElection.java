@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,6 +29,15 @@ final class EtcdElection implements Election {
   private int started;
 
   EtcdElection() throws IOException, InterruptedException {
+    // Half of the defaults, with which etcd grants no lease below 2 s.
+    this(List.of("--heartbeat-interval=50", "--election-timeout=500"));
+  }
+
+  static EtcdElection withDefaults() throws IOException, InterruptedException {
+    return new EtcdElection(List.of());
+  }
+
+  private EtcdElection(List<String> options) throws IOException, InterruptedException {
     List<String> peerUrls = new ArrayList<>();
     List<String> members = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
@@ -36,19 +46,16 @@ final class EtcdElection implements Election {
       members.add("etcd-" + i + "=" + peerUrls.get(i));
     }
     for (int i = 0; i < SERVERS; i++) {
-      Processes.start(
-          "etcd-" + i,
-          List.of(
+      Stream<String> command =
+          Stream.of(
               "etcd",
               "--name=etcd-" + i,
               "--listen-client-urls=" + clientUrls.get(i),
               "--advertise-client-urls=" + clientUrls.get(i),
               "--listen-peer-urls=" + peerUrls.get(i),
               "--initial-advertise-peer-urls=" + peerUrls.get(i),
-              "--initial-cluster=" + String.join(",", members),
-              // Half of the defaults, with which etcd grants no lease below 2 s.
-              "--heartbeat-interval=50",
-              "--election-timeout=500"));
+              "--initial-cluster=" + String.join(",", members));
+      Processes.start("etcd-" + i, Stream.concat(command, options.stream()).toList());
     }
     for (String url : clientUrls) {
       awaitServer(url);
@@ -57,10 +64,20 @@ final class EtcdElection implements Election {
 
   /** Returns the URL of the server that leads. */
   String leaderUrl() {
-    for (String url : clientUrls) {
-      JsonNode status = call(url, "maintenance/status", Map.of()).join();
+    return clientUrls.get(leader());
+  }
+
+  /** Returns the URL of the server with the next number. */
+  String urlAfter(int server) {
+    return clientUrls.get((server + 1) % SERVERS);
+  }
+
+  /** Returns the number of the server that leads. */
+  int leader() {
+    for (int i = 0; i < SERVERS; i++) {
+      JsonNode status = call(clientUrls.get(i), "maintenance/status", Map.of()).join();
       if (status.path("leader").equals(status.path("header").path("member_id"))) {
-        return url;
+        return i;
       }
     }
     throw new IllegalStateException("etcd has no leader");
