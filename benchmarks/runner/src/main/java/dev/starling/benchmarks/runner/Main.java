@@ -175,12 +175,12 @@ final class Main implements Callable<Integer> {
     } else if (write && !skipped.isEmpty()) {
       System.out.println("not written, because something was skipped");
     } else if (write) {
-      publish(report, commit, setup);
+      publish(report);
     }
     return failed.isEmpty() ? 0 : 1;
   }
 
-  private void publish(Report report, String commit, String setup) throws IOException {
+  private void publish(Report report) throws IOException {
     List<Metric> metrics = new ArrayList<>();
     for (Row row : selectedRows()) {
       if (incomplete.contains(row)
@@ -193,8 +193,8 @@ final class Main implements Callable<Integer> {
     }
     Path page = root.resolve(Page.FILE);
     List<String> lines = metrics.stream().map(report::pageLine).toList();
-    Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
-    System.out.println("written: " + Page.FILE);
+    Files.writeString(page, Page.update(Files.readString(page), lines));
+    System.out.println("written: " + Page.FILE + "; update the commit and the setup at its top");
   }
 
   Effort effort() {
