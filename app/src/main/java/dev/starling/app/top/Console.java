@@ -11,6 +11,7 @@ import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.InfoCmp.Capability;
+import org.jline.utils.NonBlocking;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,8 @@ final class Console implements AutoCloseable {
               // The only provider without native code. It runs stty.
               .provider("exec")
               .dumb(false)
+              // Its query would leave a read open, which takes the first key.
+              .graphemeCluster(false)
               .encoding(StandardCharsets.UTF_8)
               .nativeSignals(true)
               .signalHandler(Terminal.SignalHandler.SIG_DFL)
@@ -85,17 +88,18 @@ final class Console implements AutoCloseable {
     print(ENTER);
   }
 
+  /** The terminal's settings are restored when it is closed, which JLine also does at an exit. */
   private synchronized void leave() {
     if (taken) {
       print(LEAVE);
       taken = false;
-      terminal.setAttributes(before);
     }
   }
 
   /** Suspends this process, as Ctrl-Z does. Returns after it is resumed. */
   void suspend() throws IOException, InterruptedException {
     leave();
+    terminal.setAttributes(before);
     new ProcessBuilder("kill", "-STOP", Long.toString(ProcessHandle.current().pid()))
         .start()
         .waitFor();
@@ -103,7 +107,8 @@ final class Console implements AutoCloseable {
   }
 
   KeyReader keys() {
-    return new KeyReader(terminal.reader());
+    // The terminal's own reader changes the settings before a read, even after they are restored.
+    return new KeyReader(NonBlocking.nonBlocking("top-input", System.in, StandardCharsets.UTF_8));
   }
 
   Size size() {

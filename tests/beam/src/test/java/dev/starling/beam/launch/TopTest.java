@@ -10,6 +10,7 @@ import dev.starling.beam.support.StarlingProcess;
 import dev.starling.beam.support.Tmux;
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -180,6 +181,29 @@ class TopTest {
       top.awaitLine("exit code " + exitCode);
       top.awaitLine("terminal as before");
       assertEquals("0 1", top.ask("#{alternate_on} #{cursor_flag}"));
+    }
+  }
+
+  @Test
+  void restoresTheTerminalAlthoughKeysArriveMeanwhile() throws Exception {
+    Path restored = directory.resolve("restored");
+    Path slowStty = directory.resolve("stty");
+    Files.writeString(
+        slowStty,
+        """
+        #!/bin/sh
+        command -p stty "$@" || exit
+        case " $* " in *" icanon "*) touch restored; sleep 3 ;; esac
+        """);
+    assertTrue(slowStty.toFile().setExecutable(true));
+    try (StarlingProcess a = startAlone("a");
+        Tmux top = Tmux.start(directory, 80, 24, "PATH=$PWD:$PATH", "top", "--url", a.url())) {
+      top.awaitLine("Starling  a@127.0.0.1", "● live");
+      Files.deleteIfExists(restored);
+      top.signal("-TERM");
+      top.await("stty has restored the terminal", _ -> Files.exists(restored));
+      top.press("Enter");
+      top.awaitLine("terminal as before");
     }
   }
 
