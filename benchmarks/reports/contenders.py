@@ -19,8 +19,9 @@ class Starling:
         self.client = build_opener(ProxyHandler({}))
         leaf = f"--leaf --bases {rig.BASE}:9100 --ping-interval 20s"
         leaf += " --suspect-after 60s --down-after 180s"
+        base = f"base@{rig.BASE} --dist-port 9100 --inbox=false"
         for host, certificate, options in [
-            ("base", rig.BASE, f"base@{rig.BASE} --dist-port 9100"),
+            ("base", rig.BASE, base),
             ("truck", TRUCK, f"{TRUCK} {leaf}"),
         ]:
             arguments = (
