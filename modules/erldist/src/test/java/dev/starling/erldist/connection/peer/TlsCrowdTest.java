@@ -483,7 +483,11 @@ class TlsCrowdTest {
                 BASE,
                 handler,
                 it ->
-                    it.tls(identity).handshakeTimeout(LONG).maxHandshakes(30).resumeWithin(LONG));
+                    it.tls(identity)
+                        .handshakeTimeout(LONG)
+                        .connectTimeout(LONG) // After a reset, it waits for a third of that.
+                        .maxHandshakes(30)
+                        .resumeWithin(LONG));
         TestNode leaf =
             TestNode.start(
                 PARTNER,
