@@ -104,6 +104,7 @@ final class MembershipLayer {
         new Lifecycle(
             network.peers,
             network.connector,
+            view,
             data.overlay,
             coordination.topology,
             coordination.locks,

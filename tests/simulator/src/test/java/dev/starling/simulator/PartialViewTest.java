@@ -46,6 +46,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A swarm in which each node connects to only a few others behaves like a full mesh. */
 @Tag("full")
@@ -97,6 +99,36 @@ class PartialViewTest {
     form();
 
     assertEquals(NODES, sentRecords.stream().filter(record -> record.term() == 0).count());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowNodesThatStartTogetherBecomeReadyAlthoughConnectionsEnd(boolean staticHosts) {
+    world = world(Quorum.ONE, staticHosts);
+    names.forEach(world::add);
+    names.forEach(world::start);
+    names.forEach(node -> world.slowDown(node, Duration.ofMillis(100)));
+    for (int step = 0; step < 300; step++) {
+      world.advance(Duration.ofMillis(10));
+      names.forEach(this::resetSomeNewConnections);
+    }
+    names.forEach(node -> world.slowDown(node, Duration.ZERO));
+    world.advance(SETTLED.multipliedBy(2));
+
+    for (String node : names) {
+      Now now = world.requireProcess(node).now();
+      assertEquals(List.of(), core(node).lifecycle().readiness(now).waitingFor(), node);
+    }
+  }
+
+  /** For a third of the members, ends a connection on which their state has not arrived. */
+  private void resetSomeNewConnections(String node) {
+    var own = core(node).topology().participation(world.requireProcess(node).now());
+    for (String other : List.copyOf(connections(node))) {
+      if (own.stageOf(other) == null && (node + other).hashCode() % 3 == 0) {
+        world.reset(node, other);
+      }
+    }
   }
 
   @Test

@@ -30,6 +30,7 @@ import dev.starling.core.topology.Participation;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.topology.Unfinished;
+import dev.starling.core.view.PartialView;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ public final class Lifecycle implements Protocol {
 
   private final Sessions sessions;
   private final Connector connector;
+  private final PartialView view;
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
   private final LockManager locks;
@@ -151,6 +153,7 @@ public final class Lifecycle implements Protocol {
   public Lifecycle(
       Sessions sessions,
       Connector connector,
+      PartialView view,
       TacticalOverlay overlay,
       TopologyManager topology,
       LockManager locks,
@@ -162,6 +165,7 @@ public final class Lifecycle implements Protocol {
       boolean durable) {
     this.sessions = sessions;
     this.connector = connector;
+    this.view = view;
     this.overlay = overlay;
     this.topology = topology;
     this.locks = locks;
@@ -337,6 +341,10 @@ public final class Lifecycle implements Protocol {
     isAmongTooOld = mustBeSure && !isAnyServing && tooOld().size() > members;
     own.setShutOut(now, refusedBy != null || isAmongTooOld);
     if (mustBeSure && !hasSource) {
+      if (own.hasSearched()) {
+        // In a large swarm, nothing else restores a connection to a member that is no neighbor.
+        Stream.concat(unloaded.stream(), own.away()).forEach(node -> view.connect(now, node));
+      }
       hasAll &= unloaded.isEmpty() && !own.isAnyoneAway() && sessions.twinRefusal() == null;
       hasAll &= refusedBy == null && !isAmongTooOld && !sessions.isAnyoneUngreeted();
     }

@@ -8,6 +8,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.problem.ProblemCause;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,8 +169,14 @@ public final class Participation {
 
   /** Returns whether a member has lost its connection, and is neither down nor leaving. */
   public boolean isAnyoneAway() {
+    return away().findAny().isPresent();
+  }
+
+  /** Returns the members that are {@linkplain #isAnyoneAway away}. */
+  public Stream<String> away() {
     return electorate.peers.live().stream()
-        .anyMatch(peer -> !peer.connected && peer.state.profile() != null && !peer.isLeaving());
+        .filter(peer -> !peer.connected && peer.state.profile() != null && !peer.isLeaving())
+        .map(peer -> peer.node);
   }
 
   /** Sets whether this node has found a swarm that refuses it. It founds no other meanwhile. */
