@@ -140,14 +140,15 @@ final class Console implements AutoCloseable {
     }
   }
 
+  /** Holds the lock, so that an exit waits in the hook until the settings are restored. */
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     leave();
+    terminal.close();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // The process is shutting down and runs the hook itself.
     }
-    terminal.close();
   }
 }

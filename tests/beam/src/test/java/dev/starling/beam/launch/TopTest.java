@@ -1,5 +1,6 @@
 package dev.starling.beam.launch;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -205,6 +206,26 @@ class TopTest {
       top.press("Enter");
       top.awaitLine("terminal as before");
     }
+  }
+
+  @Test
+  void readsKeysAgainAfterItWasSuspended() throws Exception {
+    try (StarlingProcess a = startAlone("a");
+        Tmux top = Tmux.start(directory, 80, 24, "", "top", "--url", a.url())) {
+      top.awaitLine("Starling  a@127.0.0.1", "● live");
+      Path status = Path.of("/proc", Files.readString(directory.resolve("pid")).strip(), "status");
+      top.press("C-z");
+      top.await("it has stopped", _ -> isStopped(status));
+      assertEquals("0 1", top.ask("#{alternate_on} #{cursor_flag}"));
+      top.signal("-CONT");
+      top.awaitLine("Starling  a@127.0.0.1", "● live");
+      top.press("q");
+      top.awaitLine("terminal as before");
+    }
+  }
+
+  private static boolean isStopped(Path status) {
+    return assertDoesNotThrow(() -> Files.readString(status)).contains("(stopped)");
   }
 
   @Test
