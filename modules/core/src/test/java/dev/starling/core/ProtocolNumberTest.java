@@ -22,7 +22,7 @@ class ProtocolNumberTest {
     bench.receive(
         B,
         new SessionMessage.Hello(
-            protocol, 1, OptionalLong.empty(), "0.1.0+9843b2c", List.of(), "", null, null));
+            protocol, 1, OptionalLong.empty(), "0.1.0+786907b", List.of(), "", null, null));
   }
 
   private List<String> problemCodes() {
@@ -38,45 +38,45 @@ class ProtocolNumberTest {
     bench.connect(B, 1);
 
     SessionMessage.Hello hello = (SessionMessage.Hello) bench.sentTo(B).get(0);
-    assertEquals(3, hello.protocol());
+    assertEquals(4, hello.protocol());
     assertEquals(List.of("overlay", "locks"), hello.features());
   }
 
   @Test
   void theLastReleaseIsAccepted() {
     assertEquals(0, bench.core.peers().protocolOf(B));
-    greet(2);
+    greet(3);
 
-    assertEquals(2, bench.core.peers().protocolOf(B));
+    assertEquals(3, bench.core.peers().protocolOf(B));
     assertEquals(List.of(), problemCodes());
   }
 
   @Test
   void theNextReleaseIsAccepted() {
-    greet(4);
+    greet(5);
 
-    assertEquals(4, bench.core.peers().protocolOf(B));
+    assertEquals(5, bench.core.peers().protocolOf(B));
     assertEquals(List.of(), problemCodes());
   }
 
   @Test
   void anOlderReleaseIsRefusedWithItsCommitUntilItIsUpgraded() {
-    greet(1);
+    greet(2);
 
     assertFalse(bench.core.peers().isConnected(B));
     assertEquals(List.of("too-old"), problemCodes());
     String text = bench.core.problems().all().get(0).text();
-    assertTrue(text.contains("0.1.0+9843b2c") && text.contains("0.11 first"), text);
+    assertTrue(text.contains("0.1.0+786907b") && text.contains("0.12 first"), text);
     bench.advance(Duration.ofSeconds(2));
     assertEquals(List.of(B), bench.disconnects);
 
-    greet(2);
+    greet(3);
     assertEquals(List.of(), problemCodes());
   }
 
   @Test
   void aNodeThatStartsAmongOlderOnesIsNotReadyUntilTheyAreGone() {
-    greet(1);
+    greet(2);
     bench.advance(Duration.ofMinutes(1));
     assertTrue(readiness().waitingFor().get(0).contains("is too old"), readiness().toString());
 
@@ -87,7 +87,7 @@ class ProtocolNumberTest {
   @Test
   void anOlderNodeDoesNotTakeARunningOneOutOfService() {
     bench.advance(Duration.ofMinutes(1));
-    greet(1);
+    greet(2);
 
     assertEquals(List.of("too-old"), problemCodes());
     assertEquals(Readiness.READY, readiness());

@@ -90,7 +90,7 @@ public enum ProblemCause {
   TOO_OLD(
       Kind.PEER,
       "too-old",
-      "upgrade the swarm to 0.11 first, or stop all nodes and start them with the new release"),
+      "upgrade the swarm to 0.12 first, or stop all nodes and start them with the new release"),
   STALLS(Kind.PEER, "stalls", "lower the MTU of the network interface on both hosts to that size"),
   LINK_OVERLOADED(
       Kind.PEER,

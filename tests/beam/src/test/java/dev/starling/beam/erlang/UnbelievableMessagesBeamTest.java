@@ -59,7 +59,7 @@ class UnbelievableMessagesBeamTest {
     beam.eval("[pong = net_adm:ping(N) || N <- All]");
     beam.eval(
         "Tell(hello, #{incarnation => Now, release => <<\"1\">>, versions => [1],"
-            + " protocol => 2, features => [<<\"overlay\">>]})");
+            + " protocol => 3, features => [<<\"overlay\">>]})");
   }
 
   private StarlingProcess starling(String name) throws IOException {

@@ -7,7 +7,6 @@ import dev.starling.core.atomic.leader.Batches;
 import dev.starling.core.atomic.leader.Engine;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.MessageCheck;
-import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.StampedWrites;
 import dev.starling.core.overlay.TacticalOverlay;
@@ -65,7 +64,7 @@ public final class EngineSwitch implements Engine.Source {
   }
 
   public void handleGreeted(String node, PeerView peers) {
-    if (peers.protocolOf(node) == ProtocolNumber.OLDEST && !peers.isLeaf(node)) {
+    if (peers.protocolOf(node) == 2 && !peers.isLeaf(node)) {
       older.add(node);
     }
   }
