@@ -477,113 +477,72 @@ public final class CommsManager implements Protocol {
       if (message instanceof CommsMessage.Relayable) {
         relays.handleDirect(from);
       }
-      message.passTo(new Received(now, from, from));
+      receive(now, from, from, message);
     }
   }
 
-  /** Handles one message that is addressed to this node. */
-  private final class Received implements CommsMessage.Handler {
-    private final Now now;
-
-    /** The original sender. */
-    private final String from;
-
-    /** The neighbor that delivered the message. */
-    private final String lastHop;
-
-    Received(Now now, String from, String lastHop) {
-      this.now = now;
-      this.from = from;
-      this.lastHop = lastHop;
-    }
-
-    private @Nullable String via() {
-      return lastHop.equals(from) ? null : lastHop;
-    }
-
-    @Override
-    public void handle(CommsMessage.Ordinary message) {
-      inbound.handle(now, from, via(), message.priority(), message.body());
-    }
-
-    @Override
-    public void handle(CommsMessage.Dated message) {
-      CommsMessage.Relayable content = relays.dating().receive(now, lastHop, message);
-      if (content != null) {
-        content.passTo(this);
-      }
-    }
-
-    @Override
-    public void handle(CommsMessage.Critical message) {
-      answer(inbound.handleCritical(now, from, via(), message, outbound.incarnation()));
-    }
-
-    @Override
-    public void handle(CommsMessage.CriticalProbe probe) {
-      answer(inbound.handleProbe(from, probe, outbound.incarnation()));
-    }
-
-    private void answer(CommsMessage.@Nullable CriticalAck ack) {
-      if (ack != null) {
-        relays.answer(from, outbound.incarnation(), ack, lastHop);
-      }
-    }
-
-    @Override
-    public void handle(CommsMessage.CriticalAck ack) {
-      CommsPeer peer = peers.get(from);
-      if (peer != null) {
-        peer.row.changed();
-        peer.handleAck(now.elapsedNanos(), peer.critical, ack);
-        outbound.pump(now, peer);
-      }
-    }
-
-    @Override
-    public void handle(CommsMessage.LinksDigest digest) {
-      relays.handleDigest(now, from, digest);
-    }
-
-    @Override
-    public void handle(CommsMessage.LinksPull pull) {
-      relays.handlePull(now, from, pull);
-    }
-
-    @Override
-    public void handle(CommsMessage.Links received) {
-      relays.handleLinks(now, from, received);
-    }
-
-    @Override
-    public void handle(CommsMessage.Relayed message) {
-      if (message.payload() instanceof CommsMessage.Dated dated) {
-        CommsMessage.Relayed undated = relays.dating().receive(now, from, message, dated);
-        if (undated != null) {
-          handle(undated);
+  /**
+   * Handles one message that is addressed to this node.
+   *
+   * @param from the original sender
+   * @param lastHop the neighbor that delivered the message
+   */
+  private void receive(Now now, String from, String lastHop, CommsMessage message) {
+    String via = lastHop.equals(from) ? null : lastHop;
+    switch (message) {
+      case CommsMessage.Ordinary ordinary ->
+          inbound.handle(now, from, via, ordinary.priority(), ordinary.body());
+      case CommsMessage.Dated dated -> {
+        CommsMessage.Relayable content = relays.dating().receive(now, lastHop, dated);
+        if (content != null) {
+          receive(now, from, lastHop, content);
         }
-        return;
       }
-      CommsMessage.Relayable content = relays.handleRelayed(now, from, message);
-      if (content != null) {
-        incarnations.handleRelayed(now, from, message);
-        content.passTo(new Received(now, message.origin(), from));
+      case CommsMessage.Critical critical ->
+          answer(
+              from,
+              lastHop,
+              inbound.handleCritical(now, from, via, critical, outbound.incarnation()));
+      case CommsMessage.CriticalProbe probe ->
+          answer(from, lastHop, inbound.handleProbe(from, probe, outbound.incarnation()));
+      case CommsMessage.CriticalAck ack -> handleAck(now, from, ack);
+      case CommsMessage.LinksDigest digest -> relays.handleDigest(now, from, digest);
+      case CommsMessage.LinksPull pull -> relays.handlePull(now, from, pull);
+      case CommsMessage.Links links -> relays.handleLinks(now, from, links);
+      case CommsMessage.Relayed relayed -> handleRelayed(now, from, relayed);
+      case CommsMessage.Topical topical -> topics.handle(now, from, via, topical);
+      case CommsMessage.TopicSync sync -> topics.handleSync(now, from, sync);
+      case StoredMessage stored -> outbox.handle(now, from, lastHop, stored);
+    }
+  }
+
+  private void answer(String sender, String lastHop, CommsMessage.@Nullable CriticalAck ack) {
+    if (ack != null) {
+      relays.answer(sender, outbound.incarnation(), ack, lastHop);
+    }
+  }
+
+  private void handleAck(Now now, String from, CommsMessage.CriticalAck ack) {
+    CommsPeer peer = peers.get(from);
+    if (peer != null) {
+      peer.row.changed();
+      peer.handleAck(now.elapsedNanos(), peer.critical, ack);
+      outbound.pump(now, peer);
+    }
+  }
+
+  private void handleRelayed(Now now, String from, CommsMessage.Relayed message) {
+    if (message.payload() instanceof CommsMessage.Dated dated) {
+      CommsMessage.Relayed undated = relays.dating().receive(now, from, message, dated);
+      if (undated != null) {
+        handleRelayed(now, from, undated);
       }
+      return;
     }
-
-    @Override
-    public void handle(CommsMessage.Topical message) {
-      topics.handle(now, from, via(), message);
-    }
-
-    @Override
-    public void handle(CommsMessage.TopicSync message) {
-      topics.handleSync(now, from, message);
-    }
-
-    @Override
-    public void handle(StoredMessage message) {
-      outbox.handle(now, from, lastHop, message);
+    CommsMessage.Relayable content = relays.handleRelayed(now, from, message);
+    if (content != null) {
+      incarnations.handleRelayed(now, from, message);
+      receive(now, message.origin(), from, content);
     }
   }
 

@@ -14,36 +14,6 @@ public sealed interface CommsMessage extends Message {
     return Lane.MEMBERS;
   }
 
-  /** Calls the method for this type of message. */
-  void passTo(Handler handler);
-
-  /** Handles each type of message. */
-  interface Handler {
-    void handle(Ordinary message);
-
-    void handle(Dated message);
-
-    void handle(Critical message);
-
-    void handle(CriticalProbe probe);
-
-    void handle(CriticalAck ack);
-
-    void handle(LinksDigest digest);
-
-    void handle(LinksPull pull);
-
-    void handle(Links links);
-
-    void handle(Relayed message);
-
-    void handle(Topical message);
-
-    void handle(TopicSync message);
-
-    void handle(StoredMessage message);
-  }
-
   /** Messages that can be relayed. */
   sealed interface Relayable extends CommsMessage {}
 
@@ -65,11 +35,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public Right right() {
       return Right.SEND;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -103,11 +68,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public Right right() {
       return Right.SEND;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -154,11 +114,6 @@ public sealed interface CommsMessage extends Message {
     public Right right() {
       return Right.SEND;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -185,11 +140,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public Right right() {
       return Right.SEND;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -249,11 +199,6 @@ public sealed interface CommsMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -274,11 +219,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public @Nullable Right right() {
       return payload.right();
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -308,11 +248,6 @@ public sealed interface CommsMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -329,11 +264,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public Right right() {
       return Right.SEND;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -364,11 +294,6 @@ public sealed interface CommsMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -395,11 +320,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public Right right() {
       return Right.SEND;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -463,11 +383,6 @@ public sealed interface CommsMessage extends Message {
     @Override
     public @Nullable Right right() {
       return payload.right();
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 }

@@ -6,9 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A message about named locks. See {@code docs/internals/protocols/locks.md}. */
 public sealed interface LockMessage extends Message {
-  /** Calls the method for the type of this message. */
-  void passTo(Handler handler);
-
   @Override
   default Feature feature() {
     return Feature.LOCKS;
@@ -22,27 +19,6 @@ public sealed interface LockMessage extends Message {
   @Override
   default @Nullable Right right() {
     return Right.LEAD;
-  }
-
-  /** Has a method for each type of message. */
-  interface Handler {
-    void handle(Request request);
-
-    void handle(Answer answer);
-
-    void handle(Renew renew);
-
-    void handle(Renewed renewed);
-
-    void handle(Fetch fetch);
-
-    void handle(Copy copy);
-
-    void handle(Store store);
-
-    void handle(Stored stored);
-
-    void handle(Part part);
   }
 
   /** What a request asks for. */
@@ -199,11 +175,6 @@ public sealed interface LockMessage extends Message {
         check.vector(wrote);
       }
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -259,11 +230,6 @@ public sealed interface LockMessage extends Message {
       }
       locks.check(check);
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** What a {@link Renew} prolongs. Each subject has its own sequence of rounds. */
@@ -306,11 +272,6 @@ public sealed interface LockMessage extends Message {
       check.range("the number of added claims", added.size(), 0, MAX_CLAIMS);
       check.range("the number of removed claims", removed.size(), 0, MAX_CLAIMS);
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -331,11 +292,6 @@ public sealed interface LockMessage extends Message {
         check.range("floor", stamps.floor(), 0, stamps.ceiling());
       }
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** A new commander asks for the receiver's table, if that is later than its own. */
@@ -351,11 +307,6 @@ public sealed interface LockMessage extends Message {
       check.term("own_term", ownTerm);
       check.count("own_version", ownVersion);
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The answer to the {@link Fetch} of a term. */
@@ -364,11 +315,6 @@ public sealed interface LockMessage extends Message {
     public void check(MessageCheck check) {
       check.term("term", term);
       locks.check(check);
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -406,11 +352,6 @@ public sealed interface LockMessage extends Message {
       }
       locks.check(check);
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -433,11 +374,6 @@ public sealed interface LockMessage extends Message {
       check.range("offset", offset, 0, total - locks.entries().size());
       locks.check(check);
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The sender has stored this version of the table, or has one of a later term. */
@@ -446,11 +382,6 @@ public sealed interface LockMessage extends Message {
     public void check(MessageCheck check) {
       check.term("term", term);
       check.count("version", version);
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 }

@@ -24,46 +24,6 @@ public sealed interface OverlayMessage extends Message {
     return Lane.STATE;
   }
 
-  /** Calls the method for this type of message. */
-  void passTo(Handler handler);
-
-  /** Handles each type of message. */
-  interface Handler {
-    void handle(State state);
-
-    void handle(Summary summary);
-
-    void handle(StateRequest request);
-
-    void handle(Changes changes);
-
-    void handle(Ack ack);
-
-    void handle(Nack nack);
-
-    void handle(Offer offer);
-
-    void handle(Range range);
-
-    void handle(RemainingLives lives);
-
-    default void handle(Fetch fetch) {}
-
-    default void handle(News news) {}
-
-    default void handle(Inspect inspect) {}
-
-    default void handle(Checksums checksums) {}
-
-    default void handle(Follow follow) {}
-
-    default void handle(Supplier supplier) {}
-
-    default void handle(Outline outline) {}
-
-    default void handle(Abridged abridged) {}
-  }
-
   /**
    * The sender's version vector. The receiver sends the changes that are missing in it.
    *
@@ -114,11 +74,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -136,11 +91,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -168,11 +118,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -197,11 +142,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return message.right();
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -228,11 +168,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -276,11 +211,6 @@ public sealed interface OverlayMessage extends Message {
     public Right right() {
       return Right.WRITE;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -311,11 +241,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -338,11 +263,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -356,11 +276,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public Right right() {
       return Right.WRITE;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -416,11 +331,6 @@ public sealed interface OverlayMessage extends Message {
     public Right right() {
       return Right.WRITE;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -448,11 +358,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -478,11 +383,6 @@ public sealed interface OverlayMessage extends Message {
     public Right right() {
       return Right.WRITE;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The number of the writes in a range of hashes, and a digest of them. */
@@ -498,11 +398,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -535,11 +430,6 @@ public sealed interface OverlayMessage extends Message {
     public Right right() {
       return Right.WRITE;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** Asks the receiver to forward all changes of some replicas, and no longer those of others. */
@@ -563,11 +453,6 @@ public sealed interface OverlayMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -581,11 +466,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -609,11 +489,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public Right right() {
       return Right.WRITE;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 

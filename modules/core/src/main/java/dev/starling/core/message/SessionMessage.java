@@ -12,34 +12,6 @@ public sealed interface SessionMessage extends Message {
     return Lane.SIGNAL;
   }
 
-  /** Calls the method for this type of message. */
-  void passTo(Handler handler);
-
-  /** Handles each type of message. */
-  interface Handler {
-    void handle(Hello hello);
-
-    void handle(Ping ping);
-
-    void handle(Pong pong);
-
-    void handle(Crowd crowd);
-
-    void handle(Probe probe);
-
-    void handle(Probed probed);
-
-    void handle(Leave leave);
-
-    void handle(Started started);
-
-    void handle(Twin twin);
-
-    void handle(Forget forget);
-
-    void handle(Refused refused);
-  }
-
   /**
    * The first message on every connection, from both sides. Sent again when the sender's
    * incarnation changes.
@@ -108,11 +80,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -136,11 +103,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** Answers the {@link Ping} with that sequence number. */
@@ -153,11 +115,6 @@ public sealed interface SessionMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -183,11 +140,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** Asks the receiver to ping {@code target}, and to send {@link Probed} if it answers. */
@@ -198,11 +150,6 @@ public sealed interface SessionMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -215,11 +162,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** An operator has given up {@code target}. */
@@ -230,11 +172,6 @@ public sealed interface SessionMessage extends Message {
     @Override
     public Right right() {
       return Right.LEAD;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -253,11 +190,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /**
@@ -273,11 +205,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The sender refuses the receiver, because an older process runs under the same name. */
@@ -289,11 +216,6 @@ public sealed interface SessionMessage extends Message {
     public @Nullable Right right() {
       return null;
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The sender refuses the receiver because of their rights, and closes the connection soon. */
@@ -304,11 +226,6 @@ public sealed interface SessionMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 }

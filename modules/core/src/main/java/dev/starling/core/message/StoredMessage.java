@@ -25,11 +25,6 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
     return Right.SEND;
   }
 
-  @Override
-  default void passTo(Handler handler) {
-    handler.handle(this);
-  }
-
   /** Returns this message in its shortest form. Decoding undoes that. */
   default StoredMessage toPacked() {
     return this;

@@ -24,33 +24,10 @@ public sealed interface ViewMessage extends Message {
     return Right.LEAD;
   }
 
-  /** Calls the method for this type of message. */
-  void passTo(Handler handler);
-
-  /** Handles each type of message. */
-  interface Handler {
-    void handle(Digest digest);
-
-    void handle(Offer offer);
-
-    void handle(Request request);
-
-    void handle(Records records);
-
-    void handle(Close close);
-
-    void handle(Keep keep);
-  }
-
   /** A hash of the sender's records. A receiver with other records offers all of them. */
   record Digest(long digest) implements ViewMessage {
     @Override
     public void check(MessageCheck check) {}
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The sender has these versions of records. An id is the {@link NameHash} of a member. */
@@ -63,11 +40,6 @@ public sealed interface ViewMessage extends Message {
         check.incarnation("version", versions.get(i));
       }
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** Asks for records that were offered. */
@@ -75,11 +47,6 @@ public sealed interface ViewMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       check.range("the number of ids", ids.size(), 0, MAX_RECORDS);
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
     }
   }
 
@@ -94,32 +61,17 @@ public sealed interface ViewMessage extends Message {
       check.range("the number of records", records.size(), 0, MAX_RECORDS);
       records.forEach(record -> record.check(check));
     }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** The sender does not need this connection. The receiver closes it, or answers {@link Keep}. */
   record Close() implements ViewMessage {
     @Override
     public void check(MessageCheck check) {}
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 
   /** Answers {@link Close}: the sender still needs this connection. */
   record Keep() implements ViewMessage {
     @Override
     public void check(MessageCheck check) {}
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
   }
 }

@@ -300,7 +300,7 @@ public final class SessionManager implements Timed, HealthListener {
         protocols.handleRefused(from, message);
       }
     } else if (admitted instanceof SessionMessage own) {
-      own.passTo(new Received(now, session));
+      receive(now, session, own);
     } else {
       protocols.handleMessage(now, from, admitted);
     }
@@ -331,92 +331,56 @@ public final class SessionManager implements Timed, HealthListener {
   }
 
   /** Handles one message of the session itself. */
-  private final class Received implements SessionMessage.Handler {
-    private final Now now;
-    private final Session session;
-    private final String from;
-
-    Received(Now now, Session session) {
-      this.now = now;
-      this.session = session;
-      this.from = session.node();
-    }
-
-    @Override
-    public void handle(SessionMessage.Hello hello) {
-      handleHello(now, session, hello);
-    }
-
-    @Override
-    public void handle(SessionMessage.Ping ping) {
-      links.send(from, new SessionMessage.Pong(ping.sequence()));
-      monitor
-          .handlePinged(now, from, ping.rttMicros())
-          .ifPresent(sequence -> handleAnswer(now, from, PeerKind.STARLING, sequence));
-    }
-
-    @Override
-    public void handle(SessionMessage.Crowd crowd) {
-      protocols.handleMessage(now, from, crowd);
-    }
-
-    @Override
-    public void handle(SessionMessage.Pong pong) {
-      if (!links.handleAnswer(now, from, pong.sequence())) {
-        handleAnswer(now, from, PeerKind.STARLING, pong.sequence());
+  private void receive(Now now, Session session, SessionMessage message) {
+    String from = session.node();
+    switch (message) {
+      case SessionMessage.Hello hello -> handleHello(now, session, hello);
+      case SessionMessage.Ping ping -> {
+        links.send(from, new SessionMessage.Pong(ping.sequence()));
+        monitor
+            .handlePinged(now, from, ping.rttMicros())
+            .ifPresent(sequence -> handleAnswer(now, from, PeerKind.STARLING, sequence));
       }
-    }
-
-    @Override
-    public void handle(SessionMessage.Probe probe) {
-      monitor.handleProbe(now, from, probe.target());
-    }
-
-    @Override
-    public void handle(SessionMessage.Probed probed) {
-      monitor.handleProbed(now, from, probed.target());
-      protocols.handleReachabilityChanged(now, probed.target());
-    }
-
-    @Override
-    public void handle(SessionMessage.Started started) {
-      problems.solved(ProblemCause.REFUSED, from); // It has accepted the hello of this node.
-      if (sessions.isLeaf()) {
-        problems.solved(ProblemCause.NO_ROOM, from);
+      case SessionMessage.Crowd crowd -> protocols.handleMessage(now, from, crowd);
+      case SessionMessage.Pong pong -> {
+        if (!links.handleAnswer(now, from, pong.sequence())) {
+          handleAnswer(now, from, PeerKind.STARLING, pong.sequence());
+        }
       }
-      sessions.setToldToWait(false);
-      twins.handleIncarnation(session, started.incarnation());
-    }
-
-    @Override
-    public void handle(SessionMessage.Refused refused) {
-      refusals.handleRefusedBy(now, from, refused.reason());
-      sessions.setToldToWait(
-          refused.reason().startsWith(Refusals.SUSPENSION)
-              || (sessions.isLeaf() && refused.reason().startsWith(LeafPlaces.FULL)));
-      endRefused(now, from);
-      links.disconnect(from);
-    }
-
-    @Override
-    public void handle(SessionMessage.Twin twin) {
-      // A node that may not write must not be able to stop the writes of this one.
-      if (session.rights.contains(Right.WRITE)) {
-        twins.handleRefused(now, from);
+      case SessionMessage.Probe probe -> monitor.handleProbe(now, from, probe.target());
+      case SessionMessage.Probed probed -> {
+        monitor.handleProbed(now, from, probed.target());
+        protocols.handleReachabilityChanged(now, probed.target());
       }
-      close(now, from);
-    }
-
-    @Override
-    public void handle(SessionMessage.Forget forget) {
-      forgetting.handleForgotten(now, forget.target());
-    }
-
-    @Override
-    public void handle(SessionMessage.Leave leave) {
-      protocols.handleFarewell(now, from);
-      links.disconnect(from);
-      end(now, from, Ending.LEFT);
+      case SessionMessage.Started started -> {
+        problems.solved(ProblemCause.REFUSED, from); // It has accepted the hello of this node.
+        if (sessions.isLeaf()) {
+          problems.solved(ProblemCause.NO_ROOM, from);
+        }
+        sessions.setToldToWait(false);
+        twins.handleIncarnation(session, started.incarnation());
+      }
+      case SessionMessage.Refused refused -> {
+        refusals.handleRefusedBy(now, from, refused.reason());
+        sessions.setToldToWait(
+            refused.reason().startsWith(Refusals.SUSPENSION)
+                || (sessions.isLeaf() && refused.reason().startsWith(LeafPlaces.FULL)));
+        endRefused(now, from);
+        links.disconnect(from);
+      }
+      case SessionMessage.Twin _ -> {
+        // A node that may not write must not be able to stop the writes of this one.
+        if (session.rights.contains(Right.WRITE)) {
+          twins.handleRefused(now, from);
+        }
+        close(now, from);
+      }
+      case SessionMessage.Forget forget -> forgetting.handleForgotten(now, forget.target());
+      case SessionMessage.Leave _ -> {
+        protocols.handleFarewell(now, from);
+        links.disconnect(from);
+        end(now, from, Ending.LEFT);
+      }
     }
   }
 

@@ -144,48 +144,25 @@ final class SeniorityElection implements Election {
 
   @Override
   public void handleMessage(Now now, String from, VoteMessage message) {
-    message.passTo(new Received(from));
-  }
-
-  /** Handles one message of a member. */
-  private final class Received implements VoteMessage.Handler {
-    private final String from;
-
-    Received(String from) {
-      this.from = from;
-    }
-
-    @Override
-    public void handle(VoteMessage.Request request) {
-      PeerState peer = peers.get(from);
-      if (peer != null) {
-        peer.usesVotes = true;
+    switch (message) {
+      case VoteMessage.Request _ -> {
+        PeerState peer = peers.get(from);
+        if (peer != null) {
+          peer.usesVotes = true;
+        }
       }
-    }
-
-    @Override
-    public void handle(VoteMessage.Granted granted) {}
-
-    @Override
-    public void handle(VoteMessage.Denied denied) {}
-
-    @Override
-    public void handle(VoteMessage.TermReleased released) {}
-
-    @Override
-    public void handle(VoteMessage.HistoryRequest request) {
-      effects.send(from, new VoteMessage.History(request.number(), 0, VoteMemory.KEPT, 0));
-    }
-
-    @Override
-    public void handle(VoteMessage.History history) {
-      if (history.number() == asked) {
-        unheard.remove(from);
+      case VoteMessage.HistoryRequest request ->
+          effects.send(from, new VoteMessage.History(request.number(), 0, VoteMemory.KEPT, 0));
+      case VoteMessage.History history -> {
+        if (history.number() == asked) {
+          unheard.remove(from);
+        }
       }
+      case VoteMessage.Granted _,
+          VoteMessage.Denied _,
+          VoteMessage.TermReleased _,
+          VoteMessage.Resize _ -> {}
     }
-
-    @Override
-    public void handle(VoteMessage.Resize resize) {}
   }
 
   @Override

@@ -149,38 +149,15 @@ final class ActiveView implements Timed, DistantMembers {
   }
 
   void handleMessage(Now now, String from, ViewMessage message) {
-    message.passTo(
-        new ViewMessage.Handler() {
-          @Override
-          public void handle(ViewMessage.Digest digest) {
-            exchange.handleDigest(from, digest);
-          }
-
-          @Override
-          public void handle(ViewMessage.Offer offer) {
-            exchange.handleOffer(from, offer);
-          }
-
-          @Override
-          public void handle(ViewMessage.Request request) {
-            exchange.handleRequest(from, request);
-          }
-
-          @Override
-          public void handle(ViewMessage.Records records) {
-            records.records().forEach(record -> handleRecord(now, record));
-          }
-
-          @Override
-          public void handle(ViewMessage.Close close) {
-            connections.handleClose(now, from);
-          }
-
-          @Override
-          public void handle(ViewMessage.Keep keep) {
-            connections.handleKeep(now, from);
-          }
-        });
+    switch (message) {
+      case ViewMessage.Digest digest -> exchange.handleDigest(from, digest);
+      case ViewMessage.Offer offer -> exchange.handleOffer(from, offer);
+      case ViewMessage.Request request -> exchange.handleRequest(from, request);
+      case ViewMessage.Records records ->
+          records.records().forEach(record -> handleRecord(now, record));
+      case ViewMessage.Close _ -> connections.handleClose(now, from);
+      case ViewMessage.Keep _ -> connections.handleKeep(now, from);
+    }
   }
 
   private void handleRecord(Now now, MemberRecord record) {
