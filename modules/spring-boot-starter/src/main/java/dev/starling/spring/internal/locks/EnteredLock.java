@@ -8,19 +8,15 @@ import org.jspecify.annotations.Nullable;
 public record EnteredLock(
     String name, Token token, BooleanSupplier isCurrent, @Nullable EnteredLock outer) {
 
-  private static final ThreadLocal<@Nullable EnteredLock> INNERMOST = new ThreadLocal<>();
+  private static final ScopedValue<EnteredLock> INNERMOST = ScopedValue.newInstance();
 
   public static @Nullable EnteredLock innermost() {
-    return INNERMOST.get();
+    return INNERMOST.isBound() ? INNERMOST.get() : null;
   }
 
-  static EnteredLock enter(String name, Token token, BooleanSupplier isCurrent) {
-    EnteredLock held = new EnteredLock(name, token, isCurrent, INNERMOST.get());
-    INNERMOST.set(held);
-    return held;
-  }
-
-  static void leave(EnteredLock held) {
-    INNERMOST.set(held.outer());
+  /** Runs a method with this lock as the innermost one. */
+  @Nullable Object call(ScopedValue.CallableOp<@Nullable Object, Throwable> method)
+      throws Throwable {
+    return ScopedValue.where(INNERMOST, this).call(method);
   }
 }

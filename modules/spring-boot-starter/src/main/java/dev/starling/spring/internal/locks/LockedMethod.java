@@ -61,7 +61,8 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     NamedLock named = swarm.lock(name(invocation)).ownedBy(KeyNames.fit(title, OWNER_BYTES));
     Lock lock = take(named);
     Lease lease = named.leaseOfThread().orElseThrow();
-    EnteredLock held = EnteredLock.enter(lease.name(), lease.token(), lease::isCurrent);
+    EnteredLock held =
+        new EnteredLock(lease.name(), lease.token(), lease::isCurrent, EnteredLock.innermost());
     Transaction ofCaller = null;
     Interrupter interrupter = new Interrupter();
     Throwable failure = null;
@@ -72,14 +73,13 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
       if (!isNested(held)) {
         lease.onLost(why -> interrupter.interrupt());
       }
-      return proceed(invocation, held, lease);
+      return held.call(() -> proceed(invocation, held, lease));
     } catch (Throwable t) {
       failure = t;
       throw t;
     } finally {
       writes.close();
       interrupter.end();
-      EnteredLock.leave(held);
       if (ofCaller == null) {
         release(lock, failure);
       } else {

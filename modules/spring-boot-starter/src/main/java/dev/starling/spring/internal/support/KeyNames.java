@@ -18,10 +18,10 @@ public final class KeyNames {
   private static final Pattern IDENTITY =
       Pattern.compile("(\\.\\p{Lu}[\\w$]*+;?|\\[[A-Z])@[0-9a-f]{1,8}(?![\\w.-])");
 
-  private static final ThreadLocal<Boolean> IS_NAMING = new ThreadLocal<>();
+  private static final ScopedValue<Boolean> IS_NAMING = ScopedValue.newInstance();
 
   static {
-    RecordForm.useWhile(() -> IS_NAMING.get() != null);
+    RecordForm.useWhile(IS_NAMING::isBound);
   }
 
   private KeyNames() {}
@@ -31,15 +31,7 @@ public final class KeyNames {
    * instances that named one lock differently would both hold it.
    */
   public static String naming(Supplier<String> name) {
-    if (IS_NAMING.get() != null) {
-      return name.get();
-    }
-    IS_NAMING.set(true);
-    try {
-      return name.get();
-    } finally {
-      IS_NAMING.remove();
-    }
+    return ScopedValue.where(IS_NAMING, true).call(name::get);
   }
 
   /**

@@ -14,7 +14,6 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
-import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.state.RemoteTransaction;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.wire.ValueCodec;
@@ -65,9 +64,7 @@ public final class TransactionRequests {
       if (open == null) {
         return handler.handle(args);
       }
-      try (Deciding _ = open.transaction.enterScope()) {
-        return handler.handle(args);
-      }
+      return open.transaction.scope().call(() -> handler.handle(args));
     };
   }
 

@@ -76,15 +76,9 @@ public final class UpdateRequests {
       List<Deciding> scopes =
           updates.values().stream()
               .filter(open -> open.answer.isDone())
-              .map(open -> open.update.enterScope())
+              .map(open -> open.update.scope())
               .toList();
-      try {
-        return handler.handle(args);
-      } finally {
-        for (int i = scopes.size() - 1; i >= 0; i--) {
-          scopes.get(i).close();
-        }
-      }
+      return Deciding.callForAll(scopes, () -> handler.handle(args));
     };
   }
 

@@ -6,24 +6,18 @@ import java.util.function.Supplier;
 /** Who asks a node to override a safeguard. The node names them in a warning. */
 public record Requester(String description) {
   private static final System.Logger LOG = BackgroundLogger.of("dev.starling.audit");
-  private static final ThreadLocal<Requester> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<Requester> CURRENT = ScopedValue.newInstance();
 
   /** Returns for whom this thread calls the API: the program, except within {@link #asks}. */
   public static Requester current() {
-    Requester known = CURRENT.get();
-    return known != null
-        ? known
+    return CURRENT.isBound()
+        ? CURRENT.get()
         : new Requester("the program, on the thread " + Thread.currentThread().getName());
   }
 
   /** Makes one call of the API for this requester. */
   public <T> T asks(Supplier<T> call) {
-    CURRENT.set(this);
-    try {
-      return call.get();
-    } finally {
-      CURRENT.remove();
-    }
+    return ScopedValue.where(CURRENT, this).call(call::get);
   }
 
   /** Logs what a node does for this requester. Does not block. */

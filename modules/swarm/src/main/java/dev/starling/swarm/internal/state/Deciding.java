@@ -5,21 +5,20 @@ import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The time in which a thread acts for the function of an atomic call. They can be nested. Refuses
  * what that function must not do on the same node, since it would count also if the call does not.
  */
-public final class Deciding implements AutoCloseable {
-  private static final ThreadLocal<@Nullable Deciding> INNERMOST = new ThreadLocal<>();
-
-  /** Lets the reads of a program without transactions pay nothing. */
-  private static volatile boolean anyTransaction;
+public final class Deciding {
+  /** Those for which this thread acts, the innermost last. */
+  private static final ScopedValue<List<Deciding>> ENTERED = ScopedValue.newInstance();
 
   private final KeyCall call;
   private final CallKind kind;
-  private @Nullable Deciding enclosing;
 
   /** The time to live of the function's last {@code put} of its key; otherwise 0. */
   private long putTtlMillis;
@@ -29,30 +28,24 @@ public final class Deciding implements AutoCloseable {
     this.kind = kind;
   }
 
-  Deciding enter() {
-    if (kind == CallKind.TRANSACTION && !anyTransaction) {
-      anyTransaction = true;
-    }
-    enclosing = INNERMOST.get();
-    INNERMOST.set(this);
-    return this;
+  /** Does some work for this function. */
+  public <T extends @Nullable Object> T call(Supplier<T> work) {
+    return callForAll(List.of(this), work);
   }
 
-  /** Must be called before that of an enclosing one. */
-  @Override
-  public void close() {
-    INNERMOST.set(enclosing);
+  /** Does some work for several functions, of which the last is the innermost. */
+  public static <T extends @Nullable Object> T callForAll(
+      List<Deciding> functions, Supplier<T> work) {
+    List<Deciding> all =
+        ENTERED.isBound()
+            ? Stream.concat(ENTERED.get().stream(), functions.stream()).toList()
+            : functions;
+    return ScopedValue.where(ENTERED, all).call(work::get);
   }
 
   /** Runs what a real node would run on another thread than that of a function. */
   public static void outside(Runnable task) {
-    Deciding innermost = INNERMOST.get();
-    INNERMOST.set(null);
-    try {
-      task.run();
-    } finally {
-      INNERMOST.set(innermost);
-    }
+    ScopedValue.where(ENTERED, List.of()).run(task);
   }
 
   long putTtlMillis() {
@@ -60,11 +53,14 @@ public final class Deciding implements AutoCloseable {
   }
 
   private static @Nullable Deciding find(SharedIndex node, Predicate<Deciding> wanted) {
-    Deciding each = INNERMOST.get();
-    while (each != null && !(each.call.data.index().equals(node) && wanted.test(each))) {
-      each = each.enclosing;
+    List<Deciding> entered = ENTERED.orElse(List.of());
+    for (int i = entered.size() - 1; i >= 0; i--) {
+      Deciding each = entered.get(i);
+      if (each.call.data.index().equals(node) && wanted.test(each)) {
+        return each;
+      }
     }
-    return each;
+    return null;
   }
 
   private static @Nullable Deciding of(SharedIndex node, SharedKey place) {
@@ -73,7 +69,7 @@ public final class Deciding implements AutoCloseable {
 
   /** Throws within a transaction, whose leader would not know of this use of the shared data. */
   static void checkOutsideTransaction(SharedIndex node) {
-    if (anyTransaction && find(node, each -> each.kind == CallKind.TRANSACTION) != null) {
+    if (find(node, each -> each.kind == CallKind.TRANSACTION) != null) {
       throw new IllegalStateException(
           "cannot use shared data directly, or make another call, within a transaction."
               + " Use get, put and remove of the Transaction, and do all else before or after it");

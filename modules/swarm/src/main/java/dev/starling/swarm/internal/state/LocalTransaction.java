@@ -17,8 +17,8 @@ final class LocalTransaction<R extends @Nullable Object> extends TransactionCall
 
   @Override
   void begin(Run run) {
-    try (Deciding _ = new Deciding(this, CallKind.TRANSACTION).enter()) {
-      result = function.apply(run.transaction);
+    try {
+      result = new Deciding(this, CallKind.TRANSACTION).call(() -> function.apply(run.transaction));
     } catch (Throwable e) { // Also a failed assertion may stem from a stale snapshot.
       thrown = e;
     }

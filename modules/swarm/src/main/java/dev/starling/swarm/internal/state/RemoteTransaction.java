@@ -60,9 +60,9 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
     return running != null;
   }
 
-  /** Lets the calling thread act for the function. */
-  public Deciding enterScope() {
-    return scope.enter();
+  /** Returns the scope in which a thread acts for the function. */
+  public Deciding scope() {
+    return scope;
   }
 
   /**

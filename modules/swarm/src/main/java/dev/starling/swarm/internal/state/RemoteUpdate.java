@@ -68,9 +68,9 @@ public final class RemoteUpdate extends KeyCall {
     return granted;
   }
 
-  /** Lets the calling thread act for the function, after the grant. */
-  public Deciding enterScope() {
-    return scope.enter();
+  /** Returns the scope in which a thread acts for the function, after the grant. */
+  public Deciding scope() {
+    return scope;
   }
 
   /**

@@ -91,8 +91,10 @@ final class RuleCall<R extends @Nullable Object> extends ResultCall<R> {
   private Value.@Nullable Dictionary run(Value.@Nullable Dictionary present) {
     SharedEntry old = SharedEntry.of(present);
     thrown = null;
-    try (Deciding scope = new Deciding(this, rule.kind()).enter()) {
-      Verdict<Value, R> verdict = rule.verdict().apply(old == null ? null : old.value());
+    Deciding scope = new Deciding(this, rule.kind());
+    try {
+      Verdict<Value, R> verdict =
+          scope.call(() -> rule.verdict().apply(old == null ? null : old.value()));
       result = verdict.result();
       Value value = verdict.value();
       if (value != null) {

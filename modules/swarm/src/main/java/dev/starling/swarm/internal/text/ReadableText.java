@@ -9,24 +9,16 @@ import org.jspecify.annotations.Nullable;
  * also within an object of the program, whose {@code toString} calls that of the value.
  */
 public final class ReadableText {
-  private static final ThreadLocal<Boolean> IS_PRINTING = new ThreadLocal<>();
+  private static final ScopedValue<Boolean> IS_PRINTING = ScopedValue.newInstance();
 
   static {
-    RecordForm.avoidWhile(() -> IS_PRINTING.get() != null);
+    RecordForm.avoidWhile(IS_PRINTING::isBound);
   }
 
   private ReadableText() {}
 
   /** Same as {@link PlainText#of}. */
   public static String of(@Nullable Object data) {
-    if (IS_PRINTING.get() != null) {
-      return PlainText.of(data);
-    }
-    IS_PRINTING.set(true);
-    try {
-      return PlainText.of(data);
-    } finally {
-      IS_PRINTING.remove();
-    }
+    return ScopedValue.where(IS_PRINTING, true).call(() -> PlainText.of(data));
   }
 }
