@@ -33,7 +33,10 @@ defmodule Starling.Map do
   @type place :: {String.t(), String.t()}
 
   @typedoc "A write of `transact/4`."
-  @type change :: {:put, String.t(), String.t(), term()} | {:delete, String.t(), String.t()}
+  @type change ::
+          {:put, String.t(), String.t(), term()}
+          | {:put, String.t(), String.t(), term(), [{:owned_by, Starling.Lock.t()}]}
+          | {:delete, String.t(), String.t()}
 
   @doc """
   Writes an entry. It expires after `:ttl` milliseconds, if that option is given. Only a write with
@@ -138,11 +141,15 @@ defmodule Starling.Map do
   all other uses of shared maps, sets and counters return an error, as do writes to the overlay.
 
   It has the options and errors of `update/6`. `:wait` limits all runs and their confirmation
-  together, and `:ttl` and `:owned_by` apply to each `:put`.
+  together, and `:ttl` and `:owned_by` apply to each `:put`. One put can name its own owner:
+  `{:put, name, key, value, owned_by: lock}`. All these locks must come from one JVM node.
 
-  A key that is named twice counts once, and so does only its last change. Without keys, `fun` runs
-  once and gets `%{}`. The call returns an error, and writes nothing, if `fun` changes a key that is
-  not in `keys`, or if the present or the new values take more than 256 KiB.
+  The changes apply in their order. So a `:delete` and then a `:put` make a new entry, without the
+  owner and the time to live of the old one.
+
+  A key that is named twice in `keys` counts once. Without keys, `fun` runs once and gets `%{}`. The
+  call returns an error, and writes nothing, if `fun` changes a key that is not in `keys`, or if the
+  present or the new values take more than 256 KiB.
   """
   @spec transact(Starling.nodes(), [place()], (%{place() => term()} -> {result, [change()]}), [
           atomic_option()

@@ -110,6 +110,23 @@ defmodule Starling.UpdateTest do
     assert_raise ArgumentError, fn -> Starling.Map.put(Updating, "m", "k", 1, owned_by: nil) end
   end
 
+  test "a transaction moves to the node of the lock that owns one of its puts", %{a: a, b: b} do
+    for node <- [a, b] do
+      Fake.answer(node, :begin_transaction, {:ok, %{}})
+      Fake.observe(node, :commit_transaction)
+    end
+
+    put = &{:put, "m", "k", 1, owned_by: %Starling.Lock{node: &1, name: "l", token: {1, 1, &1}}}
+    transact = &Starling.Map.transact(Updating, [{"m", "k"}], fn _ -> {:done, &1} end)
+
+    assert transact.([put.(b)]) == {:ok, :done}
+    assert_received {:asked, ^b, {:commit_transaction, [{:put, "m", "k", 1, %{owned_by: owner}}]}}
+    assert owner == {:lock, "l", {1, 1, b}}
+    assert {:error, {:unavailable, "a transaction runs on" <> _}} = transact.([put.(a), put.(b)])
+    refute_received {:asked, _, {:commit_transaction, _}}
+    assert_raise ArgumentError, fn -> transact.([{:put, "m", "k", 1, owner: 1}]) end
+  end
+
   test "a node that ends before the grant has written nothing", %{a: a, b: b} do
     Fake.stop(b)
     Fake.answer(a, :begin_update, :silence)

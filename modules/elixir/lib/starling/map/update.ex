@@ -4,7 +4,8 @@ defmodule Starling.Map.Update do
   # it has runs, and each other call one.
   #
   # Only the leader writes, so the caller need not watch a lease. A call may move to another node
-  # until its function runs, or until it may have written. From then on it never does.
+  # until its function runs, or until it may have written. From then on only a transaction does,
+  # whose function has named the lock of another node as an owner.
 
   alias Starling.Client.Peer
   alias Starling.Lock.Losses
@@ -103,7 +104,10 @@ defmodule Starling.Map.Update do
 
     case ask(route, call, request, 0, @first_pause_ms) do
       {:ok, read} ->
-        {:final, finish.(client, route, call, read)}
+        case finish.(client, route, call, read) do
+          {:next, _} = elsewhere -> elsewhere
+          answer -> {:final, answer}
+        end
 
       # The turn could still come, but nothing can have been written.
       {:error, {:outcome_unknown, _}} ->
@@ -192,8 +196,20 @@ defmodule Starling.Map.Update do
   # One run of a transaction. Its result or exception waits until its reads are confirmed.
   @spec decide(Client.t(), Peer.route(), map(), map()) :: term()
   defp decide(client, route, transaction, values) do
-    {deliver, changes} = call_function(client, route, transaction.fun, values)
+    {deliver, changes, lock_nodes} = call_function(client, route, transaction.fun, values)
     route = Request.refresh(client, route)
+
+    if Enum.all?(lock_nodes, &(&1 == route.node)) do
+      commit_run(client, route, transaction, deliver, changes)
+    else
+      cancel(route, transaction)
+      why = "a transaction runs on one node, which must have granted all locks of its :owned_by"
+      {:next, {:error, {:unavailable, "#{why}; they are of #{inspect(Enum.uniq(lock_nodes))}"}}}
+    end
+  end
+
+  @spec commit_run(Client.t(), Peer.route(), map(), (() -> term()), list()) :: term()
+  defp commit_run(client, route, transaction, deliver, changes) do
     duration_ms = left(transaction) + @election_ms + transaction.options.timeout + @secure_ms
 
     case Request.ask(route, {:commit_transaction, changes}, duration_ms) do
@@ -211,15 +227,28 @@ defmodule Starling.Map.Update do
     end
   end
 
-  @spec call_function(Client.t(), Peer.route(), function(), map()) :: {(() -> term()), list()}
+  @spec call_function(Client.t(), Peer.route(), function(), map()) ::
+          {(() -> term()), list(), [node()]}
   defp call_function(client, route, fun, values) do
     case Request.within(client, route.node, :all, fn -> fun.(values) end) do
-      {result, changes} when is_list(changes) -> {fn -> {:ok, result} end, changes}
-      other -> raise ArgumentError, "expected {result, list_of_changes}, got #{inspect(other)}"
+      {result, changes} when is_list(changes) ->
+        {changes, lock_nodes} = Enum.map_reduce(changes, [], &with_owner_of_put/2)
+        {fn -> {:ok, result} end, changes, lock_nodes}
+
+      other ->
+        raise ArgumentError, "expected {result, list_of_changes}, got #{inspect(other)}"
     end
   catch
-    kind, reason -> {fn -> :erlang.raise(kind, reason, __STACKTRACE__) end, []}
+    kind, reason -> {fn -> :erlang.raise(kind, reason, __STACKTRACE__) end, [], []}
   end
+
+  @spec with_owner_of_put(term(), [node()]) :: {term(), [node()]}
+  defp with_owner_of_put({:put, name, key, value, given}, lock_nodes) when is_list(given) do
+    {options, only} = with_owner(Map.new(Keyword.validate!(given, [:owned_by])))
+    {{:put, name, key, value, options}, only ++ lock_nodes}
+  end
+
+  defp with_owner_of_put(change, lock_nodes), do: {change, lock_nodes}
 
   @spec cancel(Peer.route(), map()) :: term()
   defp cancel(route, call), do: Wire.tell(route.node, call.cancel)

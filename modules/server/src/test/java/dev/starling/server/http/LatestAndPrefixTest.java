@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LatestAndPrefixTest {
   private static final List<String> LISTS =
-      List.of("maps", "maps/m", "sets", "sets/s", "counters", "entries");
+      List.of("maps", "maps/m", "sets", "sets/s", "counters", "entries", "overlay");
 
   private static Stream<String> events(Api api, String query) throws Exception {
     var request = HttpRequest.newBuilder(api.url().resolve("/api/v1/events?" + query)).build();
@@ -82,13 +82,29 @@ class LatestAndPrefixTest {
     try (ServedNode node = new ServedNode(it -> it.discoveryGrace(Duration.ofMillis(100)))) {
       node.call(204, "PUT maps/m/a1", "1");
       node.call(204, "PUT maps/m/b1", "2");
-      LISTS.forEach(list -> node.get(list + "?latest=true"));
+      for (String list : LISTS) {
+        var headers = node.start("GET " + list + "?latest=true&limit=1", "").join().headers();
+        assertEquals(List.of(), headers.allValues("Starling-Warning"), list);
+        for (String link : headers.firstValue("Link").orElseThrow().split(", ", -1)) {
+          assertTrue(link.contains("&latest=true"), list + ": " + link);
+        }
+      }
       assertEquals("{\"a1\":1}", node.get("maps/m?prefix=a&latest=true").toString());
       var stream =
           node.start(
               ServedNode.TOKEN, "GET events?latest=true", "", HttpResponse.BodyHandlers.ofLines());
       try (Stream<String> lines = stream.join().body()) {
         assertTrue(lines.findFirst().orElseThrow().startsWith("id: "));
+      }
+    }
+  }
+
+  @Test
+  void latestIsRefusedWithoutVoters() throws Exception {
+    try (Api api = Api.started()) {
+      for (String path : List.of("maps", "overlay", "counters/c")) {
+        assertEquals(200, api.get("/api/v1/" + path).statusCode(), path);
+        assertEquals(403, api.get("/api/v1/" + path + "?latest=true").statusCode(), path);
       }
     }
   }

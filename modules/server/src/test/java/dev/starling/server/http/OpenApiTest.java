@@ -267,7 +267,11 @@ class OpenApiTest {
     call(200, owned, claim);
     call(412, owned, claim);
     get("entries?latest=true", "maps/t?owners=true");
+    api.assertValid(schema("OwnedValue"), node.get("maps/t?owners=true").get("k").toString());
     remove(lease);
+    call(409, owned, claim);
+    JsonNode answers = api.operations().get("POST /api/v1/transactions").get("responses");
+    assertTrue(answers.has("403") && answers.has("409"));
     call(
         204,
         "DELETE locks/b?token=" + field("token", call(201, "POST locks/b?wait=1m&ttl=1h", "")),

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,11 +83,72 @@ class OwnedEntryCallsTest {
   }
 
   @Test
+  void aTransactionDropsAnOwner() throws Exception {
+    for (String key : List.of("anew", "free", "freeBesideOwned", "kept")) {
+      node.call(204, "PUT maps/m/" + key + owned + "&ttl=1h", "1");
+    }
+    String changes =
+        """
+        {"put":[{"map":"m","key":"anew","value":2},{"map":"m","key":"kept","value":2},
+                {"map":"m","key":"free","value":2,"owned":false}],
+         "remove":[{"map":"m","key":"anew"}]}
+        """;
+    assertEquals(1, node.call(200, "POST transactions", changes).at("/remove/0/value").asInt());
+    node.call(
+        200,
+        "POST transactions" + owned,
+        "{\"put\":[{\"map\":\"m\",\"key\":\"freeBesideOwned\",\"value\":2,\"owned\":false}]}");
+
+    release();
+    Await.until("the owned one goes", () -> !node.get("maps/m").has("kept"));
+    assertEquals("{\"anew\":2,\"free\":2,\"freeBesideOwned\":2}", node.get("maps/m").toString());
+    assertEquals(List.of(0L, 3_600_000L), List.of(ttlMillis("anew"), ttlMillis("free")));
+  }
+
+  private long ttlMillis(String key) {
+    var place = new SharedKey(SharedKind.MAP, "m", key).toOverlayKey();
+    return SharedEntry.ttlMillis(node.swarm.overlay().snapshot().store().get(place));
+  }
+
+  @Test
+  void aChangeWithAnUnknownConditionOrOwnerIsRefused() {
+    node.call(204, "PUT maps/m/k", "1");
+    release(); // The id is known by its form.
+    String names =
+        "if ifMatch If-None-Match only_if_absent unless absent etag expectedVersion version prevExist"
+            + " cas nx owner owned lease_id session ephemeral";
+    for (String name : (names + " heldBy").split(" ", -1)) {
+      String value = name.equals("heldBy") ? id : "x";
+      String field = "\"%s\":\"%s\"".formatted(name, value);
+      node.assertRefused(422, name, "PUT maps/m/k?" + name + "=" + value, "2");
+      node.assertRefused(422, name, "POST maps/m", "{\"remove\":[\"k\"]," + field + "}");
+      node.assertRefused(422, name, "DELETE maps/m/k", "{" + field + "}");
+      node.assertRefused(422, name, "PUT sets/s/e", "{" + field + "}");
+      node.assertRefused(422, name, "POST counters/c", "{\"add\":1," + field + "}");
+      assertEquals(1, node.get("maps/m/k?" + name + "=" + value).asInt());
+    }
+    assertEquals(1, node.get("entries").get("entries").size());
+  }
+
+  @Test
+  void storedValuesAndTheOwnParametersOfClientsPass() {
+    String value = "{\"if\":1,\"owner\":\"%s\",\"version\":2}".formatted(id);
+    String query =
+        "?_=1&v=2&api-version=3&iface=a&notify=b&release=c&requestId=" + UUID.randomUUID();
+    node.call(204, "PUT maps/m/k" + query, value);
+    node.call(204, "PUT overlay/entities/e" + query, value);
+    node.call(
+        200, "POST messages", ServedNode.message("high", 7).replace(":7}", ":" + value + "}"));
+    assertEquals(id, node.get("maps/m/k").get("owner").asString());
+    node.call(204, "DELETE maps/m/k" + query, "{\"reason\":{\"owner\":1}}");
+    node.call(204, "DELETE overlay/entities/e", "no JSON");
+  }
+
+  @Test
   void aPutWithoutAConditionReplacesTheTimeToLive() {
-    var key = new SharedKey(SharedKind.MAP, "m", "k").toOverlayKey();
     for (long ttl : List.of(3_600_000L, 0L)) {
       node.call(204, "PUT maps/m/k" + owned + (ttl == 0 ? "" : "&ttlMs=" + ttl), "1");
-      assertEquals(ttl, SharedEntry.ttlMillis(node.swarm.overlay().snapshot().store().get(key)));
+      assertEquals(ttl, ttlMillis("k"));
     }
   }
 

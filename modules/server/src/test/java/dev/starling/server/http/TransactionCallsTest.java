@@ -152,7 +152,7 @@ class TransactionCallsTest {
               new Bad(422, "must be a list", "{'get':{}}"),
               new Bad(422, "unknown field \"iff\"", "{'iff':[]," + PUT_K + "}"),
               new Bad(422, "unknown field \"etag\"", "{'remove':[" + key + ",'etag':'*'}]}"),
-              new Bad(422, "occurs twice", "{'remove':[" + key + "}]," + PUT_K + "}"),
+              new Bad(422, "occurs twice", "{'remove':[" + key + "}," + key + "}]}"),
               new Bad(422, "occurs twice", "{'get':[" + key + "}," + key + "}]}"),
               new Bad(422, "needs the strings", "{'get':[{'map':'m','key':1}]}"),
               new Bad(422, "name", "{'get':[{'map':'','key':'k'}]}"),

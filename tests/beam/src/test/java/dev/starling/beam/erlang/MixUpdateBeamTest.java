@@ -481,6 +481,32 @@ class MixUpdateBeamTest {
   }
 
   @Test
+  void aTransactionDropsAndGivesTheOwnersOfSingleKeys() {
+    elixir.eval(
+        """
+        {:ok, one} = Starling.Lock.acquire(jvm, "one", data: :none, wait: 30_000)
+        {:ok, two} = Starling.Lock.acquire(jvm, "two", data: :none)
+        for key <- ~w(anew kept), do: :ok = Starling.Map.put(jvm, "each", key, 1, owned_by: one)
+        keys = for key <- ~w(anew kept plain one two), do: {"each", key}
+        change = &Starling.Map.transact(jvm, keys, fn _ -> {:done, &1} end)
+        {:ok, :done} = change.([
+          {:delete, "each", "anew"}, {:put, "each", "anew", 2}, {:put, "each", "kept", 2},
+          {:put, "each", "plain", 2}, {:put, "each", "one", 2, owned_by: one},
+          {:put, "each", "two", 2, owned_by: two}])
+        :ok = Starling.Lock.release(one)
+        """);
+    SharedMap<String, Integer> each = jvm.map("each", String.class, Integer.class);
+    Await.until("those of one go", SOON, () -> each.size() <= 3);
+    assertEquals("{anew=2, plain=2, two=2}", each.entries().toString());
+    checkError(
+        "\"the lease of owned_by",
+        "change.([{:delete, \"each\", \"plain\"}, {:put, \"each\", \"one\", 3, owned_by: one}])");
+    check(":ok", "Starling.Lock.release(two)");
+    Await.until("that of two goes", SOON, () -> each.size() <= 2);
+    assertEquals("{anew=2, plain=2}", each.entries().toString());
+  }
+
+  @Test
   void aPrefixLimitsListingsAndSubscriptions() {
     elixir.eval(
         """

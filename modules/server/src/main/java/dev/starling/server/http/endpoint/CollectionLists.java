@@ -41,9 +41,9 @@ final class CollectionLists {
     List<String> names = page.items().stream().filter(paging::matches).toList();
     if (names.size() > paging.limit()) {
       names = names.subList(0, paging.limit());
-      paging.link(exchange, names.get(names.size() - 1));
+      paging.link(exchange, names.get(names.size() - 1), Latest.PARAMETER);
     } else {
-      paging.link(exchange, page.next().flatMap(PageQuery::after).orElse(null));
+      paging.link(exchange, page.next().flatMap(PageQuery::after).orElse(null), Latest.PARAMETER);
     }
     exchange.json(names);
   }
@@ -58,7 +58,9 @@ final class CollectionLists {
     Latest.await(exchange, swarm);
     Listing page = Listing.ofCollection(swarm, paging, kind, name);
     if (isPage) {
-      paging.link(exchange, nextKey(page), owners ? new String[] {OWNERS} : new String[0]);
+      String[] kept =
+          owners ? new String[] {Latest.PARAMETER, OWNERS} : new String[] {Latest.PARAMETER};
+      paging.link(exchange, nextKey(page), kept);
     }
     boolean isArray = kind == Listing.Kind.SET;
     try (JsonGenerator out =

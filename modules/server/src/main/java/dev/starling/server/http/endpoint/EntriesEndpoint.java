@@ -48,7 +48,7 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
             swarm, paging, kind == null ? EnumSet.allOf(Listing.Kind.class) : EnumSet.of(kind));
     Listing.Position position = page.next();
     String next = position == null ? null : position.text();
-    paging.link(exchange, next, "kind");
+    paging.link(exchange, next, "kind", Latest.PARAMETER);
     Overlay overlay = swarm.overlay();
     OverlaySnapshot stored = overlay.snapshot();
     boolean hasEntities =

@@ -50,6 +50,9 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
 
   @Override
   public void handle(Exchange exchange) throws Exception {
+    if (method() == HttpMethod.DELETE) {
+      WriteRequests.ignoreBody(exchange);
+    }
     Lease lease = named(exchange, LEASE, leases);
     if (lease == null) {
       write.handle(exchange);

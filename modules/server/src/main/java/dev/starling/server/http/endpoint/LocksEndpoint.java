@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.Guarantees;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -153,7 +153,7 @@ final class LocksEndpoint {
   }
 
   private void hold(Exchange exchange, Lease lease, Duration ttl, Duration minimum) {
-    String id = UUID.randomUUID().toString();
+    String id = Guarantees.newLeaseId();
     byId.put(id, new Held(lease, ttl, System.nanoTime() + minimum.toNanos()));
     lease.onLost(why -> byId.remove(id));
     answer(exchange.status(HttpStatus.CREATED), id, lease);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -28,11 +29,12 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public List<String> parameters() {
-    return Paging.PARAMETERS;
+    return Stream.concat(Stream.of(Latest.PARAMETER), Paging.PARAMETERS.stream()).toList();
   }
 
   @Override
   public void handle(Exchange exchange) {
+    Latest.await(exchange, node.swarm());
     Sorted all =
         Paging.isWanted(exchange) ? page(exchange) : Sorted.of(node.swarm().overlay().snapshot());
     exchange.contentType(JSON);
@@ -59,7 +61,7 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
     // With a prefix, a client may be testing whether an entry exists.
     Listing listing = paging.prefix().isEmpty() ? Mirroring.read(read) : read.get();
     Listing.Position next = listing.next();
-    paging.link(exchange, next == null ? null : next.text());
+    paging.link(exchange, next == null ? null : next.text(), Latest.PARAMETER);
     Sorted page = Sorted.of(OverlaySnapshot.EMPTY);
     for (Listing.Item item : listing.items()) {
       page.of(OverlayKind.valueOf(item.kind().name()))

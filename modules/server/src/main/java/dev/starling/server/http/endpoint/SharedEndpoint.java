@@ -71,12 +71,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
         new SharedEndpoint(HttpMethod.PUT, SETS + ENTRY, node, SharedEndpoint::add),
         new SharedEndpoint(HttpMethod.DELETE, SETS + ENTRY, node, SharedEndpoint::removeElement),
         new SharedEndpoint(HttpMethod.GET, COUNTERS, node, SharedEndpoint::counters),
-        new SharedEndpoint(
-            HttpMethod.GET,
-            COUNTERS + NAME,
-            node,
-            (exchange, swarm) ->
-                exchange.json(WriteRequests.checked(counter(exchange, swarm)::value))),
+        new SharedEndpoint(HttpMethod.GET, COUNTERS + NAME, node, SharedEndpoint::total),
         new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count),
         new SharedEndpoint(
             HttpMethod.DELETE, COUNTERS + NAME, node, SharedEndpoint::removeCounter));
@@ -89,9 +84,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     return switch (method) {
       case GET ->
           switch (path) {
-            case MAPS + ENTRY -> List.of(Latest.PARAMETER);
+            case MAPS + ENTRY, COUNTERS + NAME -> List.of(Latest.PARAMETER);
             case MAPS + NAME -> with(Paging.PARAMETERS, Latest.PARAMETER, CollectionLists.OWNERS);
-            case COUNTERS + NAME -> List.of();
             default -> with(Paging.PARAMETERS, Latest.PARAMETER);
           };
       case PUT -> with(ofWrites, TTL, KeepLocal.PARAMETER);
@@ -257,6 +251,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   private static void add(Exchange exchange, Swarm swarm) {
+    WriteRequests.ignoreBody(exchange);
     SharedSet<String> set = set(exchange, swarm);
     Duration ttl = ttl(exchange);
     KeepLocal keep = KeepLocal.of(exchange, swarm);
@@ -290,6 +285,12 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void counters(Exchange exchange, Swarm swarm) {
     CollectionLists.entries(exchange, swarm, Listing.Kind.COUNTER, "");
+  }
+
+  private static void total(Exchange exchange, Swarm swarm) {
+    SharedCounter counter = counter(exchange, swarm);
+    Latest.await(exchange, swarm);
+    exchange.json(WriteRequests.checked(counter::value));
   }
 
   private static void count(Exchange exchange, Swarm swarm) {

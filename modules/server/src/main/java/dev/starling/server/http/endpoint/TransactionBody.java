@@ -39,7 +39,7 @@ final class TransactionBody {
   /**
    * A write.
    *
-   * @param isOwned whether the owner of the request applies
+   * @param isOwned false to leave the entry without an owner; otherwise that of the request applies
    */
   record Put(SharedKey place, Value value, @Nullable Duration ttl, boolean isOwned) {}
 
@@ -62,17 +62,14 @@ final class TransactionBody {
   /** Throws an {@link ApiError} if the body is not usable. */
   TransactionBody(Exchange exchange) {
     body = fields(WriteRequests.value(exchange, READER), "The body", "if", "get", "put", "remove");
-    Set<SharedKey> written = new HashSet<>();
     checks =
-        list("if", new HashSet<>(), "map", "key", "etag", "absent").stream()
-            .map(TransactionBody::check)
-            .toList();
-    gets = list("get", new HashSet<>(), "map", "key").stream().map(Element::place).toList();
+        list("if", "map", "key", "etag", "absent").stream().map(TransactionBody::check).toList();
+    gets = list("get", "map", "key").stream().map(Element::place).toList();
     puts =
-        list("put", written, "map", "key", "value", "ttlMs", "owned").stream()
+        list("put", "map", "key", "value", "ttlMs", "owned").stream()
             .map(it -> put(it, exchange.queryParam(LeasedWrite.OWNED_BY) != null))
             .toList();
-    removals = list("remove", written, "map", "key").stream().map(Element::place).toList();
+    removals = list("remove", "map", "key").stream().map(Element::place).toList();
     if (keys.isEmpty()) {
       throw unusable("The transaction is empty; name a key in if, get, put or remove.");
     } else if (puts.stream().mapToLong(it -> OverlayLimits.size(it.value)).sum() > MAX_BYTES) {
@@ -80,7 +77,7 @@ final class TransactionBody {
     }
   }
 
-  private List<Element> list(String name, Set<SharedKey> seen, String... accepted) {
+  private List<Element> list(String name, String... accepted) {
     List<Value> given =
         switch (body.getOrDefault(Value.of(name), Value.NULL)) {
           case Value.Null _ -> List.of();
@@ -88,6 +85,7 @@ final class TransactionBody {
           default -> throw unusable("The field \"%s\" must be a list.".formatted(name));
         };
     List<Element> elements = new ArrayList<>();
+    Set<SharedKey> seen = new HashSet<>();
     for (Value each : given) {
       String where = "An element of \"" + name + "\"";
       Map<Value, Value> fields = fields(each, where, accepted);
@@ -99,9 +97,7 @@ final class TransactionBody {
       WriteRequests.check(() -> SharedKey.checkName(map.value()));
       WriteRequests.check(place::toOverlayKey);
       if (!seen.add(place)) {
-        throw unusable(
-            "%s occurs twice; name it at most once in if, once in get, and once in put or remove."
-                .formatted(describe(place)));
+        throw unusable("%s occurs twice in \"%s\".".formatted(describe(place), name));
       } else if (keys.add(place) && keys.size() > MAX_KEYS) {
         throw tooLarge(MAX_KEYS + " keys");
       }

@@ -10,6 +10,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.Transaction;
+import dev.starling.swarm.internal.host.OwnerChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,14 +114,19 @@ record TransactionEndpoint(NodeHandle node, LocksEndpoint locks) implements Endp
     if (objection != null) {
       return new Outcome(Map.of("if", checked, "get", got), objection);
     }
-    List<Found> written = new ArrayList<>();
-    for (TransactionBody.Put put : body.puts) {
-      tx.put(Objects.requireNonNull(targets.get(put.place())), put.place().key(), put.value());
-      written.add(Found.of(put.place(), read.apply(put.place()), false));
-    }
+    // The removals come first, so a put of the same key makes a new entry.
     List<Found> removed = new ArrayList<>();
     for (SharedKey place : body.removals) {
       removed.add(Found.of(place, tx.remove(views.apply(place), place.key()), true));
+    }
+    List<Found> written = new ArrayList<>();
+    for (TransactionBody.Put put : body.puts) {
+      var map = Objects.requireNonNull(targets.get(put.place()));
+      tx.put(map, put.place().key(), put.value());
+      if (!put.isOwned()) {
+        ((OwnerChanges) tx).dropOwner(map, put.place().key());
+      }
+      written.add(Found.of(put.place(), read.apply(put.place()), false));
     }
     return new Outcome(Map.of("get", got, "put", written, "remove", removed), null);
   }

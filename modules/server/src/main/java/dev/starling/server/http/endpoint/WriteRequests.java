@@ -63,14 +63,38 @@ final class WriteRequests {
   static Value.Dictionary fields(
       Exchange exchange, JsonValueReader reader, IntConsumer checkValues, String... names) {
     Value.Dictionary body = read(exchange, reader, checkValues, reader::readMap);
-    List<String> accepted = List.of(names);
-    for (Value key : body.entries().keySet()) {
-      String name = key instanceof Value.Text text ? text.value() : RecordForm.of(key);
-      if (!accepted.contains(name)) {
-        exchange.ignore("field", name, accepted);
-      }
-    }
+    ignoreOtherFields(exchange, body, List.of(names));
     return body;
+  }
+
+  private static void ignoreOtherFields(
+      Exchange exchange, Value.Dictionary body, List<String> accepted) {
+    body.entries()
+        .forEach((key, value) -> {
+          String name = key instanceof Value.Text text ? text.value() : RecordForm.of(key);
+          if (!accepted.contains(name)) {
+            exchange.ignore(
+                "field", name, value instanceof Value.Text(String text) ? text : "", accepted);
+          }
+        });
+  }
+
+  /**
+   * Reads the body of a write that takes none, since a client may have put its condition there.
+   *
+   * @throws ApiError if a field must not be ignored
+   */
+  static void ignoreBody(Exchange exchange) {
+    if (exchange.bodyBytes(1) == 0) {
+      return;
+    }
+    byte[] body = new JsonBody(exchange).receive(READER.maxBytes(), _ -> {});
+    exchange.warnOfIgnoredBody();
+    try {
+      ignoreOtherFields(exchange, READER.readMap(body), List.of());
+    } catch (ValueJsonException _) {
+      // Only an object has fields.
+    }
   }
 
   /**

@@ -40,7 +40,7 @@ final class Parameters {
       String name =
           names.stream().filter(each -> means(parameter.name(), each)).findAny().orElse(null);
       if (name == null) {
-        exchange.ignore("parameter", parameter.name(), names);
+        exchange.ignore("parameter", parameter.name(), parameter.value(), names);
         continue;
       }
       List<Target.Parameter> values = given.computeIfAbsent(name, any -> new ArrayList<>());
@@ -58,7 +58,7 @@ final class Parameters {
         || (name.endsWith(MILLIS) && plain(sent + MILLIS).equals(plain(name)));
   }
 
-  private static String plain(String name) {
+  static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
   }
 

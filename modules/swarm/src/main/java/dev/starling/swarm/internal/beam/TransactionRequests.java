@@ -9,12 +9,15 @@ import dev.starling.core.value.SharedKey;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.state.RemoteTransaction;
+import dev.starling.swarm.internal.state.RemoteTransaction.Change;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.HashMap;
@@ -32,9 +35,11 @@ public final class TransactionRequests {
   private static final Atom AGAIN = Atom.of("again");
   private static final Atom PUT = Atom.of("put");
   private static final Atom DELETE = Atom.of("delete");
+  private static final Atom OWNED_BY = Atom.of("owned_by");
   private static final String KEYS = "a list of {Name, Key}";
   private static final String CHANGES =
-      "a list of the changes {put, Name, Key, Value} and {delete, Name, Key}";
+      "a list of the changes {put, Name, Key, Value}, {put, Name, Key, Value, #{owned_by => Lock}}"
+          + " and {delete, Name, Key}";
 
   private final LocalSwarm swarm;
   private final UpdateRequests updates;
@@ -134,22 +139,30 @@ public final class TransactionRequests {
     return keys;
   }
 
-  /** The last change of a key counts. */
-  private static Map<SharedKey, Optional<Value>> changes(RequestArguments args) {
+  private List<Change> changes(RequestArguments args) {
     UpdateRequests.checkAtomicCall(args);
-    Map<SharedKey, Optional<Value>> changes = new HashMap<>();
-    for (Term element : elements(args, CHANGES)) {
-      List<Term> parts = element instanceof TupleTerm tuple ? tuple.elements() : List.of();
-      if (parts.size() == 4 && parts.getFirst().equals(PUT)) {
-        changes.put(
-            key(parts.get(1), parts.get(2)), Optional.of(ValueCodec.fromTerm(parts.get(3))));
-      } else if (parts.size() == 3 && parts.getFirst().equals(DELETE)) {
-        changes.put(key(parts.get(1), parts.get(2)), Optional.empty());
-      } else {
-        throw args.wrong(0, CHANGES);
-      }
+    return elements(args, CHANGES).stream().map(element -> change(args, element)).toList();
+  }
+
+  private Change change(RequestArguments args, Term element) {
+    List<Term> parts = element instanceof TupleTerm tuple ? tuple.elements() : List.of();
+    if (parts.size() == 3 && parts.getFirst().equals(DELETE)) {
+      return new Change(key(parts.get(1), parts.get(2)), null, null);
+    } else if ((parts.size() == 4 || parts.size() == 5) && parts.getFirst().equals(PUT)) {
+      return new Change(
+          key(parts.get(1), parts.get(2)),
+          ValueCodec.fromTerm(parts.get(3)),
+          parts.size() == 4 ? null : owner(args, parts.getLast()));
     }
-    return changes;
+    throw args.wrong(0, CHANGES);
+  }
+
+  private @Nullable Lease owner(RequestArguments args, Term options) {
+    if (LockRequests.asMap(options) instanceof MapTerm map
+        && map.entries().keySet().stream().allMatch(OWNED_BY::equals)) {
+      return updates.owner(args, map);
+    }
+    throw args.wrong(0, CHANGES);
   }
 
   private static List<Term> elements(RequestArguments args, String accepted) {

@@ -11,6 +11,7 @@ import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.state.Deciding;
@@ -195,13 +196,17 @@ public final class UpdateRequests {
         && OPTIONS.containsAll(map.entries().keySet()))) {
       throw args.wrong(last, "a map with some of the keys wait, ttl, ack, timeout and owned_by");
     }
-    Term owner = map.get("owned_by");
     return new RemoteUpdate.Options(
         duration(map.get("wait"), SharedData.UPDATE_WAIT),
         ttlMillis(map.get("ttl")),
         ack(map.get("ack")),
         duration(map.get("timeout"), RequestArguments.ACK_TIMEOUT),
-        owner == null ? null : locks.lease(args.node(), owner));
+        owner(args, map));
+  }
+
+  @Nullable Lease owner(RequestArguments args, MapTerm options) {
+    Term owner = options.get("owned_by");
+    return owner == null ? null : locks.lease(args.node(), owner);
   }
 
   private static Duration duration(@Nullable Term option, Duration usual) {

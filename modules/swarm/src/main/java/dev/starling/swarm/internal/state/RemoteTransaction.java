@@ -2,8 +2,10 @@ package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedKey;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.lock.Locks;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +26,14 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
 
   /** Null unless the function runs. */
   private @Nullable Run running;
+
+  /**
+   * A write of the function.
+   *
+   * @param value null for a removal
+   * @param owner null for that of the whole transaction, or else the one that the entry has
+   */
+  public record Change(SharedKey key, @Nullable Value value, @Nullable Lease owner) {}
 
   RemoteTransaction(
       NamedCollection node, Map<SharedKey, NamedCollection> views, RemoteUpdate.Options options) {
@@ -68,19 +78,22 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
   /**
    * Ends a run. Completes with the values for another one, or empty once this one has counted.
    *
-   * @param changes gives the new values, with an empty one for a removal. What it throws passes as
-   *     an exception of the function does
+   * @param changes gives the writes in their order. What it throws passes as an exception of the
+   *     function does
    */
-  public CompletionStage<Optional<Map<SharedKey, Value>>> finish(
-      Supplier<Map<SharedKey, Optional<Value>>> changes) {
+  public CompletionStage<Optional<Map<SharedKey, Value>>> finish(Supplier<List<Change>> changes) {
     Run run = Objects.requireNonNull(running);
     running = null;
     next = new CompletableFuture<>();
     try {
-      changes
-          .get()
-          .forEach((key, value) ->
-              run.transaction.write(viewOf(key), key, value.orElse(null), options.ttlMillis()));
+      for (Change change : changes.get()) {
+        NamedCollection view = viewOf(change.key);
+        run.transaction.write(
+            change.owner == null ? view : view.ownedBy(change.owner),
+            change.key,
+            change.value,
+            options.ttlMillis());
+      }
     } catch (RuntimeException refused) {
       thrown = refused;
     }

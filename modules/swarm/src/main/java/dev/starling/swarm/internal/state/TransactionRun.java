@@ -10,6 +10,7 @@ import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Transaction;
+import dev.starling.swarm.internal.host.OwnerChanges;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what one run of a transaction reads and writes. */
-final class TransactionRun implements Transaction {
+final class TransactionRun implements Transaction, OwnerChanges {
   /** For the present values of all keys, and again for the new ones. */
   static final long MAX_BYTES = 256 << 10;
 
@@ -67,6 +68,16 @@ final class TransactionRun implements Transaction {
     Optional<V> old = valueOf(view, place, part);
     set(part, removal(part));
     return old;
+  }
+
+  @Override
+  public <K, V> void dropOwner(SharedMap<K, V> map, K key) {
+    MapView<K, V> view = MapView.of(map);
+    Step part = use(view.data, view.calls.place(key));
+    SharedEntry entry = entryOf(part);
+    if (entry != null && entry.owner() != null) {
+      set(part, new SharedEntry(entry.value(), entry.ttlMillis()).toStored());
+    }
   }
 
   /** Same as {@link #get}, without a conversion. */
