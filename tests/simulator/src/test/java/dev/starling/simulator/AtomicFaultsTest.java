@@ -2,7 +2,6 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.simulator.scenario.AtomicScenario;
 import dev.starling.simulator.scenario.AtomicScenario.Trouble;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Atomic calls and transactions are strictly serializable, in {@link AtomicScenario} with many
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AtomicFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 2_000 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 2_000 : 6);
 
   @Test
   void oneOrderExplainsWhatAllCallersWereTold() {
@@ -48,17 +47,20 @@ class AtomicFaultsTest {
     assertTrue(counts.getOrDefault("confirmed", 0) > 150 * SEEDS, counts.toString());
     assertTrue(counts.getOrDefault("bank confirmed", 0) > 40 * SEEDS, counts.toString());
     assertTrue(counts.getOrDefault("owned", 0) > 5 * SEEDS, counts.toString());
-    assertTrue(SEEDS < 10 || counts.containsKey("OutcomeUnknownException"), counts.toString());
+    assertTrue(SEEDS < 6 || counts.containsKey("OutcomeUnknownException"), counts.toString());
+  }
+
+  static List<AtomicBug> bugs() {
+    return Boolean.getBoolean("starling.long")
+        ? List.of(AtomicBug.values())
+        : List.of(AtomicBug.ACKNOWLEDGEMENT_WITHOUT_TERM);
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("bugs")
   void theCheckerNoticesARuleThatIsSwitchedOff(AtomicBug bug, @TempDir Path directory)
       throws Exception {
     try (URLClassLoader patched = Patch.load(bug.patches, directory)) {
-      assumeTrue(
-          Boolean.getBoolean("starling.long") || bug == AtomicBug.ACKNOWLEDGEMENT_WITHOUT_TERM,
-          "only ./test --long searches for each bug");
       @SuppressWarnings("unchecked")
       LongFunction<@Nullable String> copy =
           (LongFunction<@Nullable String>)

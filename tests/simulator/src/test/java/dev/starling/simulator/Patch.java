@@ -41,20 +41,12 @@ record Patch(String file, String snippet, String replacement) {
    *     compile
    */
   static URLClassLoader load(List<Patch> patches, Path directory) throws IOException {
-    Map<String, String> sources = new LinkedHashMap<>();
-    for (Patch patch : patches) {
-      String source = sources.get(patch.file);
-      sources.put(
-          patch.file,
-          patch.apply(
-              source == null ? Files.readString(SOURCES.resolve(patch.file + ".java")) : source));
-    }
     String classPath = System.getProperty("java.class.path");
     Path classes = Files.createDirectory(directory.resolve("classes"));
     List<String> arguments =
         new ArrayList<>(
             List.of("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath));
-    for (Map.Entry<String, String> source : sources.entrySet()) {
+    for (Map.Entry<String, String> source : sources(patches).entrySet()) {
       Path file = directory.resolve(source.getKey() + ".java");
       Files.createDirectories(file.getParent());
       arguments.add(Files.writeString(file, source.getValue()).toString());
@@ -72,6 +64,23 @@ record Patch(String file, String snippet, String replacement) {
       urls.add(Path.of(entry).toUri().toURL());
     }
     return new URLClassLoader(urls.toArray(URL[]::new), new SharedClasses());
+  }
+
+  /**
+   * Returns the patched sources by their files.
+   *
+   * @throws AssertionError if a snippet does not occur exactly once
+   */
+  static Map<String, String> sources(List<Patch> patches) throws IOException {
+    Map<String, String> sources = new LinkedHashMap<>();
+    for (Patch patch : patches) {
+      String source = sources.get(patch.file);
+      sources.put(
+          patch.file,
+          patch.apply(
+              source == null ? Files.readString(SOURCES.resolve(patch.file + ".java")) : source));
+    }
+    return sources;
   }
 
   /**

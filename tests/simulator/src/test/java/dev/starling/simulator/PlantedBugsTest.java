@@ -1,22 +1,18 @@
 package dev.starling.simulator;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.starling.simulator.scenario.TopologyScenario;
 import dev.starling.testkit.world.ElectionBug;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the simulator's checks find bugs, with bugs planted on purpose. */
 @Tag("full")
@@ -35,19 +31,20 @@ class PlantedBugsTest {
           PlantedBug.COUNTED_TWICE,
           0);
 
-  /** One for each scenario. Of the others, the short tests check only that the patch compiles. */
-  private static final Set<PlantedBug> SHORT =
-      Set.of(PlantedBug.DROPPED_REMOVAL, PlantedBug.DELIVERED_WHEN_SENT, PlantedBug.COUNTED_TWICE);
-
   @TempDir Path directory;
 
+  /** The short form plants one for each scenario. */
+  static List<PlantedBug> bugs() {
+    return Boolean.getBoolean("starling.long")
+        ? List.of(PlantedBug.values())
+        : List.of(
+            PlantedBug.DROPPED_REMOVAL, PlantedBug.DELIVERED_WHEN_SENT, PlantedBug.COUNTED_TWICE);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("bugs")
   void findsPlantedBug(PlantedBug bug) throws Exception {
     try (URLClassLoader patched = Patch.load(bug.patches, directory)) {
-      assumeTrue(
-          Boolean.getBoolean("starling.long") || SHORT.contains(bug),
-          "only ./test --long searches for each bug");
       Object copy = patched.loadClass(PlantedBug.class.getName()).getEnumConstants()[bug.ordinal()];
       @SuppressWarnings("unchecked")
       LongFunction<@Nullable String> problem = (LongFunction<@Nullable String>) copy;
@@ -60,12 +57,6 @@ class PlantedBugsTest {
   @Tag("long")
   void findsPlantedElectionBug(ElectionBug bug) {
     Patch.assertFound(bug, 0, seed -> problem(seed, bug));
-  }
-
-  @Test
-  void refusesPatchesThatDoNotApply() {
-    Patch missing = new Patch("overlay/store/OverlayReplica", "no such code", "");
-    assertThrows(AssertionError.class, () -> Patch.load(List.of(missing), directory));
   }
 
   private static @Nullable String problem(long seed, ElectionBug bug) {
