@@ -73,7 +73,8 @@ module dev.starling.erldist {
       dev.starling.discovery,
       dev.starling.server,
       dev.starling.spring,
-      dev.starling.swarm;
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.erldist.term to
       dev.starling.discovery,
       dev.starling.server,

@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.erldist.support.Delays;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
 import java.lang.ref.WeakReference;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -98,13 +98,15 @@ final class VirtualWaits implements OffloadedFuture.Driver {
   /** Static, so that a swarm whose test has ended can be collected. */
   private static void sampleLater(
       WeakReference<VirtualWaits> self, @Nullable Object wait, long inputs, int samples) {
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
-        .execute(() -> {
-          VirtualWaits waits = self.get();
-          if (waits != null) {
-            waits.sample(self, wait, inputs, samples);
-          }
-        });
+    var _ =
+        Delays.after(
+            Duration.ofSeconds(1),
+            () -> {
+              VirtualWaits waits = self.get();
+              if (waits != null) {
+                waits.sample(self, wait, inputs, samples);
+              }
+            });
   }
 
   /** The JDK's own combinations of stages tell nobody that a thread waits for them. */

@@ -4,10 +4,10 @@ import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.demo.Demo;
+import dev.starling.erldist.support.Delays;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -77,8 +77,7 @@ public final class DemoCommand extends AppCommand {
       return;
     }
     demo.stop();
-    int exitCode =
-        ended.completeOnTimeout(ExitCode.FAILED, END_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    int exitCode = Delays.limit(ended, END_TIMEOUT).exceptionally(_ -> ExitCode.FAILED).join();
     Runtime.getRuntime().halt(exitCode);
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.discovery.kubernetes;
 
 import dev.starling.discovery.internal.JsonReader;
 import dev.starling.discovery.internal.OneLine;
+import dev.starling.erldist.support.Daemons;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -12,8 +13,8 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -177,8 +178,11 @@ final class KubernetesClient {
     request
         .setHeader("Authorization", "Bearer " + account.token())
         .setHeader("Accept", "application/json");
-    CompletableFuture<HttpResponse<byte[]>> answer =
-        client().sendAsync(request.build(), response -> new BoundedBody(maxBytes));
+    HttpClient http = client();
+    HttpRequest built = request.build();
+    // sendAsync completes in the common pool, and the timeout of a request does not cover the body.
+    var answer = new FutureTask<>(() -> http.send(built, _ -> new BoundedBody(maxBytes)));
+    Daemons.start("starling-kubernetes-request", answer);
     try {
       return answer.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {

@@ -3,6 +3,7 @@ package dev.starling.server.internal;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.base.HistoryWait;
+import dev.starling.erldist.support.Delays;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.FirstData;
@@ -80,10 +81,7 @@ public final class BackupGuard {
   }
 
   private static boolean syncs(Swarm swarm) {
-    return swarm
-        .syncAsync(LEADER_PATIENCE)
-        .toCompletableFuture()
-        .orTimeout(LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+    return Delays.limit(swarm.syncAsync(LEADER_PATIENCE).toCompletableFuture(), LEADER_PATIENCE)
         .handle((_, failure) -> failure == null)
         .join();
   }

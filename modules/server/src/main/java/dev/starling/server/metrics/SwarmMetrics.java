@@ -1,5 +1,7 @@
 package dev.starling.server.metrics;
 
+import dev.starling.erldist.support.Daemons;
+import dev.starling.erldist.support.Delays;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -7,11 +9,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
@@ -44,10 +45,13 @@ public final class SwarmMetrics implements MeterBinder, AutoCloseable {
     this(
         swarm,
         tags,
-        millis ->
-            HostedNode.of(swarm).isReal()
-                ? CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
-                : Runnable::run);
+        millis -> HostedNode.of(swarm).isReal() ? task -> runAfter(millis, task) : Runnable::run);
+  }
+
+  /** A refresh calls the program's registry, so it gets a thread of its own. */
+  private static void runAfter(long millis, Runnable refresh) {
+    Thread thread = Daemons.create("starling-metrics", refresh);
+    var _ = Delays.after(Duration.ofMillis(millis), thread::start);
   }
 
   SwarmMetrics(Swarm swarm, Iterable<Tag> tags, LongFunction<Executor> afterMillis) {

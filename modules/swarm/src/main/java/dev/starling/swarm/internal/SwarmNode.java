@@ -25,6 +25,7 @@ import dev.starling.erldist.connection.contract.PacedConnection;
 import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.support.Delays;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
@@ -780,7 +781,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     CompletableFuture<Long> lead = new CompletableFuture<>();
     return loop.input(
             (core, now) -> lead.complete(core.time().millisForWrites(now) - now.epochMillis()))
-        ? lead.completeOnTimeout(0L, 1, TimeUnit.SECONDS).join()
+        ? Delays.limit(lead, Duration.ofSeconds(1)).exceptionally(_ -> 0L).join()
         : 0;
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.testkit.world;
 
+import dev.starling.erldist.support.Delays;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 /** Reads the fixed list of the strategy {@code epmd}, whose module the kit does not depend on. */
 final class SeedHosts implements DiscoveryContext {
@@ -43,7 +43,7 @@ final class SeedHosts implements DiscoveryContext {
     try {
       DiscoveryStrategy.Running running = strategy.start(hosts);
       try {
-        return hosts.all.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+        return Delays.limit(hosts.all, Duration.ofSeconds(PATIENCE_SECONDS)).join();
       } finally {
         running.close();
       }
