@@ -54,8 +54,7 @@ import org.jspecify.annotations.Nullable;
  * thread if the stage is already complete. User code never runs on the event loop of the node, so
  * it may block. With the default executor, functions of different stages may run concurrently and
  * in any order. Its threads have the context class loader of the node's start, and inherit no
- * thread-locals. It runs 64 functions at a time, besides up to 1,024 that wait for a stage of this
- * node.
+ * thread-locals. While 64 of them are busy, further tasks run on virtual threads.
  *
  * <p><b>Calls</b> that read never wait, with one exception in {@link Outbox}. Those that return a
  * stage wait only if the thread writes or sends faster than the node or its disk can follow. These

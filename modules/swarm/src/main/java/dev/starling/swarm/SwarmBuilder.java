@@ -719,9 +719,7 @@ public final class SwarmBuilder {
 
   /**
    * Runs listeners, message handlers, exposed functions, and functions that depend on completion
-   * stages. Default: daemon threads of the swarm, as many as are busy: at most 64 for listeners and
-   * handlers, 64 for exposed functions, and 64 for stages. Further tasks wait, so provide an
-   * executor if more tasks of one kind can block at the same time.
+   * stages. Default: daemon threads of the swarm, as many as are busy: 64 platform threads, then virtual ones. They run at most 64 exposed functions at a time.
    */
   public SwarmBuilder listenerExecutor(Executor executor) {
     this.listenerExecutor = Objects.requireNonNull(executor);

@@ -75,57 +75,31 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
   /**
    * Other implementations of {@link CompletionStage} attach to this future through this method.
    * They must not be completed on the event loop, so they get a copy that the executor completes.
-   *
-   * <p>The caller may wait for a combination of copies, as with {@code allOf}, which tells nobody.
-   * So it leaves its seat here.
    */
   @Override
   public CompletableFuture<T> toCompletableFuture() {
     if (executor instanceof Driver driver && !isDone()) {
       driver.handOut(this);
     }
-    leaveSeat();
     return isDone() ? this : new AsyncCopy<>(this);
   }
 
   @Override
   public T join() {
     drive(Long.MAX_VALUE);
-    PoolSeat seat = leaveSeat();
-    try {
-      return super.join();
-    } finally {
-      seat.retake();
-    }
+    return super.join();
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
     drive(Long.MAX_VALUE);
-    PoolSeat seat = leaveSeat();
-    try {
-      return super.get();
-    } finally {
-      seat.retake();
-    }
+    return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long left = drive(unit.toNanos(timeout)) ? 0 : timeout;
-    PoolSeat seat = leaveSeat();
-    try {
-      return super.get(left, unit);
-    } finally {
-      seat.retake();
-    }
-  }
-
-  /** Returns the seat to retake after the wait; none if the thread had left it before. */
-  protected final PoolSeat leaveSeat() {
-    PoolSeat seat = isDone() ? PoolSeat.NONE : PoolSeat.CURRENT.orElse(PoolSeat.NONE);
-    return seat.leave() ? seat : PoolSeat.NONE;
+    return super.get(drive(unit.toNanos(timeout)) ? 0 : timeout, unit);
   }
 
   /** The JDK would bypass {@link #complete}, through which subclasses learn of the end. */

@@ -32,8 +32,16 @@ public final class Daemons {
   }
 
   private static ThreadFactory named(String name, @Nullable ClassLoader loader) {
-    ThreadFactory threads =
-        Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory();
+    return factory(Thread.ofPlatform().name(name).daemon(), loader);
+  }
+
+  /** Returns a factory of virtual threads with this name, and the present context class loader. */
+  public static ThreadFactory virtual(String name) {
+    return factory(Thread.ofVirtual().name(name), Thread.currentThread().getContextClassLoader());
+  }
+
+  private static ThreadFactory factory(Thread.Builder builder, @Nullable ClassLoader loader) {
+    ThreadFactory threads = builder.inheritInheritableThreadLocals(false).factory();
     return work -> {
       Thread thread = threads.newThread(work);
       thread.setContextClassLoader(loader);

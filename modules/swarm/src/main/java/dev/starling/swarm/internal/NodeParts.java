@@ -143,7 +143,7 @@ final class NodeParts {
             .creation(Incarnations.creation(incarnation))
             .callbackExecutor(Runnable::run)
             .build();
-    this.executor = new ListenerExecutor(settings.resources().listenerExecutor(), node.name());
+    this.executor = new ListenerExecutor(settings.resources().listenerExecutor(), node.name(), node.eventLoop());
     this.bundles =
         new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
     ErlTransport transport =
@@ -167,7 +167,7 @@ final class NodeParts {
     this.inboxProblems = new InboxProblems(loop::input);
     this.inbox =
         new MessageInbox(
-            executor.listeners(),
+            executor,
             memory.share(),
             new MessageOutcomes(),
             settings.messaging().comms().criticalDeadline(),
@@ -184,11 +184,11 @@ final class NodeParts {
             node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);
     this.views =
         views(
-            executor.listeners(),
-            executor.subscribers(),
-            executor.batchedOn(node.eventLoop()),
+            executor,
+            executor,
+            executor::executeBatched,
             labels::endHold);
-    this.beamViews = views(executor.beam(), executor.beam(), Runnable::run, () -> {});
+    this.beamViews = views(executor::executeInternal, executor::executeInternal, Runnable::run, () -> {});
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
         new Permissions(
@@ -196,7 +196,7 @@ final class NodeParts {
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
     this.receivers =
-        new Receivers(executor.listeners(), node.eventLoop(), permissions, memory.share());
+        new Receivers(executor, node.eventLoop(), permissions, memory.share());
     this.connector = new UserConnector(node, loop, transport, views.calls);
     this.mesh =
         new MeshCompletion(
@@ -206,7 +206,7 @@ final class NodeParts {
             loop::isInMesh,
             loop::besideFleet,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
-    LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
+    LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor::executeInternal);
     this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls, memory);
     this.counters = startServers();
     if (settings.security().rights() != Rights.ALL) {

@@ -177,7 +177,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     this.views = parts.views;
     this.beam = parts.beam();
     this.functions =
-        new ExposedFunctions(parts.node, parts.permissions, parts.executor.functions());
+        new ExposedFunctions(parts.node, parts.permissions, parts.executor::executeFunction);
     this.drain = new Drain(parts, functions, settings.deployment().leaveTimeout());
     this.departure =
         new Departure(loop, parts.commanderWatch, settings.deployment().leaveTimeout());

@@ -1,29 +1,34 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.server.http.transport.LimitCounters.Limit;
 import dev.starling.swarm.internal.host.FairPlaces;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that handle requests. A slow client can occupy a thread or the memory of a response
  * for long. So the number of requests whose response was not received yet is limited, further ones
- * are refused, and some threads are reserved for health checks.
+ * are refused. Health checks are never refused. Each request has a thread: the first are platform
+ * threads, and further ones are virtual.
  *
  * <p>An upload is a request whose body is not {@linkplain SmallBody small}, so that its thread
- * waits for the client. Uploads have places and threads of their own, and delay no other request.
+ * waits for the client. Uploads have places of their own, and delay no other request.
  */
 public final class RequestWorkers {
-  private static final int RESERVED_THREADS = 16;
+  private static final int PLATFORM_THREADS = 64;
 
   /**
    * Each kind of request that may wait for long has places of its own. So it cannot crowd out the
@@ -31,15 +36,14 @@ public final class RequestWorkers {
    */
   private static final int MAX_WAITING_OF_A_KIND = 64;
 
-  private static final int WAITING_KINDS = 3;
-
   /**
    * Atomic calls and requests for locks wait without a thread. They need one only to read their
-   * body, and queue for it, so that a burst is not refused.
+   * body.
    */
   private static final int PLACES_OF_CALLS = 1_024;
 
-  private static final int THREADS_OF_CALLS = 64;
+  /** Further calls with a large body wait for their turn to send it. */
+  private static final int UPLOADS_OF_CALLS = 64;
 
   /** A longer body holds no larger value. */
   private static final int MAX_VALUE_BYTES = 1 << 16;
@@ -64,9 +68,20 @@ public final class RequestWorkers {
 
   private final FairPlaces<String> uploadCalls = new FairPlaces<>(PLACES_OF_CALLS);
 
-  private final ThreadPoolExecutor threads;
-  private final ThreadPoolExecutor callThreads = threadsOfCalls("http-calls");
-  private final ThreadPoolExecutor uploadThreads = threadsOfCalls("http-uploads");
+  private final Semaphore uploadTurns = new Semaphore(UPLOADS_OF_CALLS, true);
+  private final AtomicBoolean repetitionRuns = new AtomicBoolean();
+
+  private final ExecutorService virtualThreads =
+      Executors.newThreadPerTaskExecutor(Daemons.virtual("http"));
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(
+          0,
+          PLATFORM_THREADS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          new DefaultThreadFactory("http", true),
+          (task, _) -> virtualThreads.execute(task));
 
   /**
    * Creates the threads when they are needed.
@@ -81,30 +96,6 @@ public final class RequestWorkers {
     this.handler = handler;
     this.places = new Places(maxRequests);
     this.uploadPlaces = new Places(maxRequests);
-    this.threads =
-        new ThreadPoolExecutor(
-            0,
-            2 * maxRequests
-                + WAITING_KINDS * MAX_WAITING_OF_A_KIND
-                + (2 + WAITING_KINDS) * Places.RESERVED
-                + RESERVED_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            new DefaultThreadFactory("http", true));
-  }
-
-  private static ThreadPoolExecutor threadsOfCalls(String name) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            THREADS_OF_CALLS,
-            THREADS_OF_CALLS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory(name, true));
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 
   /** Handles a request on a worker thread, or refuses it. Does not block. */
@@ -113,11 +104,26 @@ public final class RequestWorkers {
     if (calls == null) {
       handle(exchange, placesFor(exchange));
     } else if (exchange.isUpload() && !exchange.onlyReads()) {
-      exchange.giveWayIf(() -> !uploadThreads.getQueue().isEmpty());
-      handleCall(exchange, uploadCalls, uploadThreads);
+      exchange.giveWayIf(uploadTurns::hasQueuedThreads);
+      handleCall(exchange, uploadCalls, this::executeUpload);
     } else {
-      handleCall(exchange, calls, callThreads);
+      handleCall(exchange, calls, threads);
     }
+  }
+
+  private void executeUpload(Runnable upload) {
+    threads.execute(() -> {
+      try {
+        uploadTurns.acquire();
+      } catch (InterruptedException serverCloses) {
+        return;
+      }
+      try {
+        upload.run();
+      } finally {
+        uploadTurns.release();
+      }
+    });
   }
 
   private void handleCall(Exchange exchange, FairPlaces<String> free, Executor executor) {
@@ -196,21 +202,29 @@ public final class RequestWorkers {
     var unused = exchange.header("Retry-After", "1").fail(busy);
   }
 
-  /** Runs a task that is repeated anyway, unless all threads are busy. */
+  /** Runs a task that is repeated anyway, unless its last run has not ended. */
   public void runIfFree(Runnable task) {
     try {
-      threads.execute(task);
-    } catch (RejectedExecutionException e) {
-      // An exception would end the repetition.
+      threads.execute(() -> {
+        if (repetitionRuns.compareAndSet(false, true)) {
+          try {
+            task.run();
+          } finally {
+            repetitionRuns.set(false);
+          }
+        }
+      });
+    } catch (RejectedExecutionException serverCloses) {
+      // No further run is needed.
     }
   }
 
   /** Interrupts all requests, and waits until their threads have ended. */
   public void close() {
-    List<ThreadPoolExecutor> pools = List.of(threads, callThreads, uploadThreads);
-    pools.forEach(ThreadPoolExecutor::shutdownNow);
+    List<ExecutorService> pools = List.of(virtualThreads, threads);
+    pools.forEach(ExecutorService::shutdownNow);
     try {
-      for (ThreadPoolExecutor pool : pools) {
+      for (ExecutorService pool : pools) {
         var _ = pool.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {

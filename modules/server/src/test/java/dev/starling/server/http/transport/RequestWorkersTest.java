@@ -2,13 +2,14 @@ package dev.starling.server.http.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.concurrent.CountDownLatch;
+import dev.starling.erldist.connection.Await;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class RequestWorkersTest {
   @Test
-  void aRepeatedTaskIsSkippedWhileAllThreadsAreBusy() throws Exception {
+  void aRepeatedTaskIsSkippedWhileItsLastRunHangs() throws Exception {
     RequestWorkers workers =
         new RequestWorkers(
             1,
@@ -16,23 +17,17 @@ class RequestWorkersTest {
             exchange -> {
               throw new AssertionError("there are no requests");
             });
-    CountDownLatch end = new CountDownLatch(1);
+    Semaphore end = new Semaphore(0);
     AtomicInteger runs = new AtomicInteger();
     for (int i = 0; i < 300; i++) {
       workers.runIfFree(() -> {
         runs.incrementAndGet();
-        try {
-          end.await();
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-        }
+        end.acquireUninterruptibly();
       });
     }
-    end.countDown();
+    Await.until("the first run has begun", () -> runs.get() > 0);
     workers.close();
-    assertEquals(
-        290,
-        runs.get(),
-        "one thread each for requests and uploads, 64 for each kind of waiting, 5 * 16 reserved and 16 for health checks");
+    assertEquals(1, runs.get());
+    end.release();
   }
 }

@@ -129,7 +129,7 @@ final class PhoenixPresence implements Presence {
 
   @Override
   public Subscription subscribe(String topic, Consumer<? super Change> handler) {
-    Presences presences = new Presences(executor.listeners(), handler, failures);
+    Presences presences = new Presences(executor, handler, failures);
     Follower follower = new Follower(topic, presences);
     LocalProcess process = node.spawn(follower);
     Subscription subscription =

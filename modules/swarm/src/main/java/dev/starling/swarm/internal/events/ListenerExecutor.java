@@ -5,95 +5,59 @@ import dev.starling.erldist.support.Daemons;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs user code: listeners, message handlers, exposed functions, and functions that depend on
  * completion stages.
  *
- * <p>Each kind of task has a {@link TaskPool} of its own. So exposed functions that block all their
- * threads delay neither listeners, nor the stages for which these functions wait. If the user
- * provides an executor, the threads submit the tasks to it. The event loop never does, because
- * {@link Executor#execute} may block, run the task itself, or reject it.
+ * <p>All tasks share one {@link TaskPool}. If the user provides an executor, its threads submit the
+ * tasks to that. The event loop never does, because {@link Executor#execute} may block, run the task
+ * itself, or reject it.
  *
- * <p>Every task runs: a listener whose task is lost would never be called again. One spare thread
- * runs the tasks while the operating system or a container allows no further threads.
+ * <p>Every task runs: a listener whose task is lost would never be called again.
  */
 public final class ListenerExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
-  /** For each kind of task. */
-  static final int MAX_THREADS = 64;
-
-  /** Each of the 1,000 subscribers that BEAM nodes may have can block a thread. */
-  private static final int MAX_BEAM_THREADS = 1_000 + MAX_THREADS;
-
-  /** Each subscription to a topic can block a thread. */
-  public static final int MAX_SUBSCRIBERS = 1_024;
+  /** Other nodes decide how many calls arrive, so their functions alone have a limit. */
+  static final int MAX_FUNCTIONS = 64;
 
   private final @Nullable Executor userExecutor;
-  private final ThreadPoolExecutor spare;
-  private final TaskPool stages;
-  private final TaskPool listeners;
-  private final TaskPool subscribers;
-  private final TaskPool functions;
-  private final TaskPool internal;
-  private final TaskPool beam;
+  private final TaskPool pool;
+  private final Executor functions;
 
   private volatile boolean refused;
 
-  public ListenerExecutor(@Nullable Executor userExecutor, String node) {
-    this(userExecutor, Daemons.named("starling-listener-" + node));
+  /**
+   * @param loop the event loop of the node
+   */
+  public ListenerExecutor(@Nullable Executor userExecutor, String node, EventExecutor loop) {
+    String name = "starling-listener-" + node;
+    this(userExecutor, new TaskPool(name, Daemons.named(name), loop));
   }
 
-  ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory) {
+  ListenerExecutor(@Nullable Executor userExecutor, TaskPool pool) {
     this.userExecutor = userExecutor;
-    this.spare =
-        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
-    spare.prestartAllCoreThreads();
-    this.stages = new TaskPool(MAX_THREADS, factory, spare);
-    this.listeners = new TaskPool(MAX_THREADS, factory, spare);
-    this.subscribers = new TaskPool(MAX_SUBSCRIBERS, factory, spare);
-    this.functions = new TaskPool(MAX_THREADS, factory, spare);
-    this.internal = new TaskPool(MAX_THREADS, factory, spare);
-    this.beam = new TaskPool(MAX_BEAM_THREADS, factory, spare);
+    this.pool = pool;
+    this.functions = new BoundedExecutor(pool, MAX_FUNCTIONS);
   }
 
-  /** Runs a function that depends on a completion stage. */
+  /** Runs a listener, a handler, or a function that depends on a completion stage. */
   @Override
   public void execute(Runnable task) {
-    stages.execute(forUser(task));
+    pool.execute(forUser(task));
   }
 
-  /** Same as {@link #execute}, for many tasks of an event loop: see {@link TaskPool#batchedOn}. */
-  public Executor batchedOn(EventExecutor loop) {
-    return forUser(stages.batchedOn(loop));
+  /** Runs one of many tasks of the event loop: see {@link TaskPool#executeBatched}. */
+  public void executeBatched(Runnable task) {
+    pool.executeBatched(forUser(task));
   }
 
-  /** Returns the executor for listeners and message handlers. */
-  public Executor listeners() {
-    return forUser(listeners);
-  }
-
-  /** Returns the executor for subscribers of topics. */
-  public Executor subscribers() {
-    return forUser(subscribers);
-  }
-
-  /** Returns the executor for exposed functions. */
-  public Executor functions() {
-    return forUser(functions);
-  }
-
-  /** Returns the executor for requests and subscribers of BEAM nodes, which run no user code. */
-  public Executor beam() {
-    return beam;
+  /** Runs an exposed function. */
+  public void executeFunction(Runnable task) {
+    functions.execute(forUser(task));
   }
 
   /**
@@ -101,11 +65,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
    * waiting for this task.
    */
   public void executeInternal(Runnable task) {
-    internal.execute(task);
-  }
-
-  private Executor forUser(Executor pool) {
-    return task -> pool.execute(forUser(task));
+    pool.execute(task);
   }
 
   private Runnable forUser(Runnable task) {
@@ -135,8 +95,6 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
-    List.of(stages, listeners, subscribers, functions, internal, beam)
-        .forEach(TaskPool::endIdleThreads);
-    spare.shutdown();
+    pool.endIdleThreads();
   }
 }

@@ -1,7 +1,6 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.atomic.client.AtomicCall.Mode;
-import dev.starling.erldist.callback.OffloadedFuture;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,12 +16,7 @@ final class WaitingThread implements Executor {
   final Mode mode = Thread.currentThread().isInterrupted() ? Mode.BRIEF : Mode.USUAL;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private volatile CompletableFuture<Boolean> news = newSignal();
-
-  /** Of this type, so that the thread leaves its seat in a pool while it waits. */
-  private static CompletableFuture<Boolean> newSignal() {
-    return new OffloadedFuture<>(Runnable::run);
-  }
+  private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
 
   @Override
   public void execute(Runnable task) {
@@ -48,7 +42,7 @@ final class WaitingThread implements Executor {
       if (task != null) {
         task.run();
       } else if (news.isDone()) {
-        news = newSignal(); // What came before is seen in the next round.
+        news = new CompletableFuture<>(); // What came before is seen in the next round.
       } else if (call.data.locks().canAwait(news)) {
         awaitNews(call);
       } else {

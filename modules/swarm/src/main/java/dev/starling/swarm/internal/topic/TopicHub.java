@@ -11,7 +11,6 @@ import dev.starling.erldist.internal.Throttle;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
 import dev.starling.swarm.TopicException;
-import dev.starling.swarm.internal.events.ListenerExecutor;
 import dev.starling.swarm.internal.host.TopicPatterns;
 import dev.starling.swarm.internal.label.Labels;
 import java.lang.System.Logger;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscribers of one process, their labels, and the counters of its topics. Thread-safe. */
 public final class TopicHub implements TopicManager.Subscribers {
-  private static final int MAX_SUBSCRIPTIONS = ListenerExecutor.MAX_SUBSCRIBERS;
+  private static final int MAX_SUBSCRIPTIONS = 1_024;
 
   /** The smallest messages fill a queue with about twice as much. */
   private static final long MAX_SPARE_BYTES = 8 << 20;

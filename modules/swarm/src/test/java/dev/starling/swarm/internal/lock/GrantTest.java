@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.erldist.callback.PoolSeat;
 import dev.starling.swarm.Lease;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -65,30 +64,6 @@ class GrantTest {
 
   private void use(Object lease) {
     calls.incrementAndGet();
-  }
-
-  @Test
-  void aThreadThatTakesTheFutureOfAnOpenRequestLeavesItsSeat() {
-    CountingSeat seat = new CountingSeat();
-    GrantStage<Lease> stage = new GrantStage<>(grant);
-    assertFalse(
-        ScopedValue.where(PoolSeat.CURRENT, seat).call(() -> stage.toCompletableFuture().isDone()));
-    assertEquals(1, seat.left);
-  }
-
-  private static final class CountingSeat implements PoolSeat {
-    int left;
-
-    @Override
-    public boolean leave() {
-      left++;
-      return true;
-    }
-
-    @Override
-    public void retake() {
-      left--;
-    }
   }
 
   /** All methods whose function can follow a grant, also those that a later JDK adds. */
