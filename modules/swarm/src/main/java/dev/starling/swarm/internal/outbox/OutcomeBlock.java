@@ -7,6 +7,7 @@ import dev.starling.core.outbox.LetterId;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.swarm.internal.outbox.Change.Place;
 import dev.starling.swarm.internal.outbox.Change.Row;
+import dev.starling.swarm.internal.wire.Varints;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -67,32 +68,12 @@ final class OutcomeBlock {
       byte[] name = letter.to().getBytes(UTF_8);
       out.putLong(letter.id().series()).putChar((char) name.length).put(name);
     }
-    writeDifference(letter.id().number() - before.id().number(), out);
-    writeDifference((long) letter.bytes() - before.bytes(), out);
-    writeDifference(letter.acceptedAtMillis() - before.acceptedAtMillis(), out);
-    writeDifference(letter.lifetimeMillis() - before.lifetimeMillis(), out);
+    Varints.writeSigned(out, letter.id().number() - before.id().number());
+    Varints.writeSigned(out, (long) letter.bytes() - before.bytes());
+    Varints.writeSigned(out, letter.acceptedAtMillis() - before.acceptedAtMillis());
+    Varints.writeSigned(out, letter.lifetimeMillis() - before.lifetimeMillis());
     if (key != null) {
       out.putLong(key.high()).putLong(key.low()).putLong(key.content());
-    }
-  }
-
-  /** Writes up to 10 bytes, as Protocol Buffers write a {@code sint64}. */
-  static void writeDifference(long value, ByteBuffer out) {
-    long rest = (value << 1) ^ (value >> 63);
-    for (; (rest >>> 7) != 0; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    out.put((byte) rest);
-  }
-
-  static long readDifference(ByteBuffer in) {
-    long all = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      all |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return (all >>> 1) ^ -(all & 1);
-      }
     }
   }
 
@@ -162,10 +143,10 @@ final class OutcomeBlock {
         in.get(name);
         to = new String(name, UTF_8);
       }
-      number += readDifference(in);
-      size += readDifference(in);
-      acceptedAtMillis += readDifference(in);
-      lifetimeMillis += readDifference(in);
+      number += Varints.readSigned(in);
+      size += Varints.readSigned(in);
+      acceptedAtMillis += Varints.readSigned(in);
+      lifetimeMillis += Varints.readSigned(in);
       key = (flags & HAS_KEY) == 0 ? null : new LetterKey(in.getLong(), in.getLong(), in.getLong());
     }
 

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.outbox;
 import dev.starling.core.outbox.LetterId;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.swarm.internal.outbox.Change.Row;
+import dev.starling.swarm.internal.wire.Varints;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -94,7 +95,7 @@ final class Outcomes {
     }
     ByteBuffer former = ByteBuffer.allocate(10 * tail.size());
     for (int i = 0; i < tail.size(); i++) {
-      OutcomeBlock.writeDifference(formerOfTail[i] - (i == 0 ? 0 : formerOfTail[i - 1]), former);
+      Varints.writeSigned(former, formerOfTail[i] - (i == 0 ? 0 : formerOfTail[i - 1]));
     }
     byte[] formerPositions = Arrays.copyOf(former.array(), former.position());
     addRun(new Run(tailStart(), OutcomeBlock.of(tail), formerPositions));
@@ -159,7 +160,7 @@ final class Outcomes {
     ByteBuffer differences = ByteBuffer.wrap(run.formerPositions);
     long former = 0;
     for (long each = run.start; each <= position && differences.hasRemaining(); each++) {
-      former += OutcomeBlock.readDifference(differences);
+      former += Varints.readSigned(differences);
     }
     return former;
   }

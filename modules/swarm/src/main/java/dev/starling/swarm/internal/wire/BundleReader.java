@@ -1,11 +1,14 @@
 package dev.starling.swarm.internal.wire;
 
+import static dev.starling.swarm.internal.wire.BundleWriter.FLUSH_END;
+import static dev.starling.swarm.internal.wire.BundleWriter.MAX_BUNDLE_BYTES;
+
 import dev.starling.core.message.Lane;
 import dev.starling.erldist.bytes.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -95,22 +98,22 @@ public final class BundleReader {
     if (inflater == null) {
       inflater = new Inflater(true);
     }
-    ZlibBuffers buffers = ZlibBuffers.get();
-    ByteBuffer output = buffers.output();
-    inflater.setInput(buffers.input().put(bundle, start, size).flip());
-    inflater.inflate(output);
-    if (inflater.needsInput()) {
-      inflater.setInput(buffers.input().clear().put(BundleWriter.FLUSH_END).flip());
-      inflater.inflate(output);
+    byte[] input = Arrays.copyOfRange(bundle, start, start + size + FLUSH_END.length);
+    System.arraycopy(FLUSH_END, 0, input, size, FLUSH_END.length);
+    inflater.setInput(input);
+    // Most pieces are small, so the array begins with a guess.
+    byte[] output = new byte[Math.min(8 * input.length, MAX_BUNDLE_BYTES)];
+    int bytes = inflater.inflate(output);
+    if (bytes == output.length) {
+      output = Arrays.copyOf(output, MAX_BUNDLE_BYTES);
+      bytes += inflater.inflate(output, bytes, output.length - bytes);
     }
-    int bytes = output.position();
-    if (!output.hasRemaining() || inflater.finished()) {
+    inflater.setInput(FLUSH_END, 0, 0); // It would keep the piece in memory.
+    if (bytes == MAX_BUNDLE_BYTES || inflater.finished()) {
       throw new DataFormatException(
           "the piece at byte " + start + " ends the stream, or exceeds " + bytes + " bytes");
     }
-    byte[] inflated = new byte[bytes];
-    output.get(0, inflated);
-    return inflated;
+    return Arrays.copyOf(output, bytes);
   }
 
   private void add(int flags, byte[] bytes, int start, int size, Messages messages) {

@@ -169,15 +169,15 @@ public final class BundleWriter {
   private int deflate(ByteBuf message, int bytes, int start) {
     ByteBuffer piece = message.readSlice(bytes).nioBuffer();
     Deflater stream = Objects.requireNonNull(compressor).prepare(piece);
-    ZlibBuffers buffers = ZlibBuffers.get();
-    stream.setInput(buffers.input().put(piece).flip());
+    stream.setInput(piece);
     boolean large = bytes >= MIN_PIECE_BYTES;
     stream.setLevel(compressors.levelFor(large && dense));
     // The first call after a change of the level does not flush.
-    int size = stream.deflate(buffers.output(), Deflater.NO_FLUSH);
-    size += stream.deflate(buffers.output(), Deflater.SYNC_FLUSH) - FLUSH_END.length;
+    ByteBuffer output = ByteBuffer.wrap(bundle).position(start);
+    int size = stream.deflate(output, Deflater.NO_FLUSH);
+    size += stream.deflate(output, Deflater.SYNC_FLUSH) - FLUSH_END.length;
+    stream.setInput(EMPTY); // It would keep the whole message in memory.
     dense = large ? 2 * size > bytes : dense;
-    buffers.output().get(0, bundle, start, size);
     return size;
   }
 

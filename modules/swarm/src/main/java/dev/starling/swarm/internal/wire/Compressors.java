@@ -97,7 +97,7 @@ public final class Compressors {
       if (!equals(lastUser)) {
         lastUser = this;
         deflater.reset();
-        deflater.setDictionary(ZlibBuffers.get().input().put(history, 0, length).flip());
+        deflater.setDictionary(history, 0, length);
       }
       int added = Math.min(piece.remaining(), HISTORY_BYTES);
       int kept = Math.min(length, HISTORY_BYTES - added);

@@ -24,7 +24,6 @@ final class PackedOutbox {
   static final String KEY = "p";
 
   private static final int IDS_BYTES = 2 * Long.BYTES;
-  private static final int MAX_NUMBER_BYTES = 10;
   private static final int AGAIN = 1;
   private static final int ENDED = 2;
   private static final int FLAG_BITS = 2;
@@ -33,15 +32,15 @@ final class PackedOutbox {
 
   static void write(Batch batch, FieldWriter out) {
     ByteBuffer head = begin(batch.token(), batch.series(), 2 + 2 * batch.items().size());
-    put(head, batch.position() - batch.floor());
-    put(head, batch.position());
+    Varints.writeSigned(head, batch.position() - batch.floor());
+    Varints.writeSigned(head, batch.position());
     List<Term> terms = new ArrayList<>(1 + batch.items().size());
     long number = batch.position();
     long deadline = 0;
     for (Item item : batch.items()) {
       int flags = (item.again() ? AGAIN : 0) | (item.body() == null ? ENDED : 0);
-      put(head, ((item.number() - number) << FLAG_BITS) | flags);
-      put(head, item.deadlineMillis() - deadline);
+      Varints.writeSigned(head, ((item.number() - number) << FLAG_BITS) | flags);
+      Varints.writeSigned(head, item.deadlineMillis() - deadline);
       number = item.number();
       deadline = item.deadlineMillis();
       if (item.body() != null) {
@@ -57,8 +56,8 @@ final class PackedOutbox {
     ByteBuffer head = open(next(terms));
     long token = head.getLong();
     long series = head.getLong();
-    long open = get(head);
-    long position = get(head);
+    long open = Varints.readSigned(head);
+    long position = Varints.readSigned(head);
     List<Item> items = new ArrayList<>();
     long number = position;
     long deadline = 0;
@@ -66,9 +65,9 @@ final class PackedOutbox {
       if (items.size() == Batch.MAX_ITEMS) {
         throw new FieldException("p has more than " + Batch.MAX_ITEMS + " messages");
       }
-      long flagged = get(head);
+      long flagged = Varints.readSigned(head);
       number += flagged >> FLAG_BITS;
-      deadline += get(head);
+      deadline += Varints.readSigned(head);
       Value body = (flagged & ENDED) != 0 ? null : ValueCodec.fromExactTerm(next(terms));
       items.add(new Item(number, deadline, (flagged & AGAIN) != 0, body));
     }
@@ -77,11 +76,11 @@ final class PackedOutbox {
 
   static void write(Answer answer, FieldWriter out) {
     ByteBuffer bytes = begin(answer.session(), answer.token(), 5);
-    put(bytes, answer.ask());
-    put(bytes, answer.accepted() - answer.concluded());
-    put(bytes, answer.clockMillis() - answer.ageMillis());
-    put(bytes, answer.accepted());
-    put(bytes, answer.ageMillis());
+    Varints.writeSigned(bytes, answer.ask());
+    Varints.writeSigned(bytes, answer.accepted() - answer.concluded());
+    Varints.writeSigned(bytes, answer.clockMillis() - answer.ageMillis());
+    Varints.writeSigned(bytes, answer.accepted());
+    Varints.writeSigned(bytes, answer.ageMillis());
     out.put(KEY, end(bytes));
   }
 
@@ -89,16 +88,16 @@ final class PackedOutbox {
     ByteBuffer bytes = open(in.get(KEY));
     long session = bytes.getLong();
     long token = bytes.getLong();
-    long ask = get(bytes);
-    long open = get(bytes);
-    long start = get(bytes);
-    long accepted = get(bytes);
-    long age = get(bytes);
+    long ask = Varints.readSigned(bytes);
+    long open = Varints.readSigned(bytes);
+    long start = Varints.readSigned(bytes);
+    long accepted = Varints.readSigned(bytes);
+    long age = Varints.readSigned(bytes);
     return new Answer(session, token, ask, accepted, accepted - open, Map.of(), age, start + age);
   }
 
   private static ByteBuffer begin(long firstId, long secondId, int numbers) {
-    return ByteBuffer.allocate(IDS_BYTES + numbers * MAX_NUMBER_BYTES)
+    return ByteBuffer.allocate(IDS_BYTES + numbers * Varints.MAX_BYTES)
         .putLong(firstId)
         .putLong(secondId);
   }
@@ -120,26 +119,5 @@ final class PackedOutbox {
       throw new FieldException("p has too few elements");
     }
     return terms.next();
-  }
-
-  /** Writes a number in zigzag and LEB128. */
-  private static void put(ByteBuffer out, long number) {
-    long rest = (number << 1) ^ (number >> 63);
-    for (; rest >>> 7 != 0; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    out.put((byte) rest);
-  }
-
-  private static long get(ByteBuffer in) throws FieldException {
-    long bits = 0;
-    for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
-      byte next = in.get();
-      bits |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return (bits >>> 1) ^ -(bits & 1);
-      }
-    }
-    throw new FieldException("a number in p does not end at byte " + in.position());
   }
 }

@@ -13,6 +13,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ final class PackedReader {
   private static final int MAX_INITIAL_CAPACITY = 16;
 
   private final byte[] in;
+  private final ByteBuffer buffer;
   private final WriteValidation refusals;
   private final List<Replica> replicas = new ArrayList<>(1);
   private final List<List<Value>> nameLists = new ArrayList<>(1);
@@ -36,6 +38,7 @@ final class PackedReader {
 
   private PackedReader(byte[] in, WriteValidation refusals) {
     this.in = in;
+    this.buffer = ByteBuffer.wrap(in);
     this.refusals = refusals;
   }
 
@@ -43,7 +46,7 @@ final class PackedReader {
    * Decodes a delta. Drops invalid writes and records them in {@code refusals}.
    *
    * @throws FieldException if the bytes do not have the format
-   * @throws IllegalArgumentException if they contain an impossible value, dot or span
+   * @throws IllegalArgumentException if they contain an impossible number, value, dot or span
    */
   static Delta<OverlayKey, Value.Dictionary> unpack(Term packed, WriteValidation refusals)
       throws FieldException {
@@ -207,27 +210,18 @@ final class PackedReader {
   }
 
   private long signed() throws FieldException {
-    long zigzag = number();
-    return (zigzag >>> 1) ^ -(zigzag & 1);
+    return Varints.fromZigzag(number());
   }
 
   private long number() throws FieldException {
     int first = nextByte();
-    return first < 0x80 ? first : longNumber(first);
+    return first < 0x80 ? first : longNumber();
   }
 
-  private long longNumber(int first) throws FieldException {
-    long value = first & 0x7f;
-    for (int shift = 7; ; shift += 7) {
-      int next = nextByte();
-      if (shift == Long.SIZE - 1 && next > 1) {
-        throw fail("a number has more than 64 bits");
-      }
-      value |= (next & 0x7fL) << shift;
-      if (next < 0x80) {
-        return value;
-      }
-    }
+  private long longNumber() {
+    long value = Varints.read(buffer.position(position - 1));
+    position = buffer.position();
+    return value;
   }
 
   private int nextByte() throws FieldException {

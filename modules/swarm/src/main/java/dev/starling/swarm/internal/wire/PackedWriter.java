@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes deltas in the {@link PackedFormat}, one at a time. */
 final class PackedWriter {
-  private static final int MAX_NUMBER_BYTES = 10;
   private static final int TYPICAL_ENTRY_BYTES = 96;
   private static final int KEPT_BYTES = 4_096;
   private static final int KEPT_REPLICAS = 64;
@@ -226,7 +225,7 @@ final class PackedWriter {
 
   /** Writes a signed number in zigzag encoding. */
   private void signed(long value) {
-    number((value << 1) ^ (value >> (Long.SIZE - 1)));
+    number(Varints.toZigzag(value));
   }
 
   /** Writes an unsigned number in LEB128. */
@@ -234,20 +233,9 @@ final class PackedWriter {
     if (value >>> 7 == 0 && position < out.length) {
       out[position++] = (byte) value; // Tags, sizes and indexes.
     } else {
-      longNumber(value);
+      makeRoom(Varints.MAX_BYTES);
+      position = Varints.write(out, position, value);
     }
-  }
-
-  private void longNumber(long value) {
-    makeRoom(MAX_NUMBER_BYTES);
-    byte[] bytes = out;
-    int at = position;
-    long rest = value;
-    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-      bytes[at++] = (byte) (rest | 0x80);
-    }
-    bytes[at] = (byte) rest;
-    position = at + 1;
   }
 
   private void makeRoom(int bytes) {

@@ -150,12 +150,12 @@ final class VectorCodec {
     long left = room - fitting("the size of the selection", chosen.remaining(), room);
     List<Integer> selection = new ArrayList<>();
     while (chosen.hasRemaining()) {
-      selection.add((int) within("selection", number(chosen), Integer.MAX_VALUE));
+      selection.add((int) within("selection", Varints.read(chosen), Integer.MAX_VALUE));
     }
     ByteBuffer numbers = binary("entries", patch.get(3));
     List<VersionVector> names = new ArrayList<>();
     for (Term name : FieldReader.list("names", patch.get(2))) {
-      long count = fitting("the number of entries", number(numbers), left);
+      long count = fitting("the number of entries", Varints.read(numbers), left);
       left -= count;
       names.add(readEntries(in.refusals.name(name), count, numbers));
     }
@@ -175,8 +175,8 @@ final class VectorCodec {
     Map<String, Long> retired = Map.of();
     long incarnation = 0;
     for (long i = 0; i < count; i++) {
-      incarnation += number(numbers);
-      long counter = number(numbers);
+      incarnation += Varints.read(numbers);
+      long counter = Varints.read(numbers);
       if (counter == 0) {
         retired = Map.of(name, incarnation);
       } else {
@@ -208,22 +208,7 @@ final class VectorCodec {
   }
 
   private static void putNumber(ByteArrayOutputStream out, long number) {
-    long rest = number;
-    for (; (rest >>> 7) != 0; rest >>>= 7) {
-      out.write((int) (rest & 0x7f) | 0x80);
-    }
-    out.write((int) rest);
-  }
-
-  private static long number(ByteBuffer in) throws FieldException {
-    long number = 0;
-    for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
-      byte next = in.get();
-      number |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return number;
-      }
-    }
-    throw new FieldException("the number before byte " + in.position() + " has no end");
+    byte[] bytes = new byte[Varints.MAX_BYTES];
+    out.write(bytes, 0, Varints.write(bytes, 0, number));
   }
 }
