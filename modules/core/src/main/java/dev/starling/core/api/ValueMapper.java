@@ -314,29 +314,23 @@ final class ValueMapper {
   }
 
   private static String describe(Value value) {
-    if (value instanceof Value.Null) {
-      return "null";
-    } else if (value instanceof Value.Bool bool) {
-      return String.valueOf(bool.value());
-    } else if (value instanceof Value.Int integer) {
-      return "the integer " + abridged(integer.value().toString());
-    } else if (value instanceof Value.Real real) {
-      return "the float " + real.value();
-    } else if (value instanceof Value.Text text) {
-      return "the text \"" + abridged(text.value()) + "\"";
-    } else if (value instanceof Value.Symbol symbol) {
-      return "the atom " + symbol.name();
-    } else if (value instanceof Value.Bytes bytes) {
-      return bytes.length() + " bytes";
-    } else if (value instanceof Value.Dictionary map) {
-      String struct = ElixirForms.structName(map);
-      return struct != null
+    return switch (value) {
+      case Value.Null _ -> "null";
+      case Value.Bool bool -> String.valueOf(bool.value());
+      case Value.Int integer -> "the integer " + abridged(integer.value().toString());
+      case Value.Real real -> "the float " + real.value();
+      case Value.Text text -> "the text \"" + abridged(text.value()) + "\"";
+      case Value.Symbol symbol -> "the atom " + symbol.name();
+      case Value.Bytes bytes -> bytes.length() + " bytes";
+      case Value.Dictionary map -> {
+String struct = ElixirForms.structName(map);
+      yield struct != null
           ? "the struct " + struct
           : "a map with " + map.entries().size() + (map.entries().size() == 1 ? " key" : " keys");
-    } else if (BeamPid.in(value) != null) {
-      return "a pid";
-    }
-    return value instanceof Value.Tuple ? "a tuple" : "a list";
+}
+      case Value.Tuple _ -> BeamPid.in(value) != null ? "a pid" : "a tuple";
+      case Value.Sequence _ -> "a list";
+    };
   }
 
   private static String abridged(String text) {

@@ -11,31 +11,21 @@ final class ValueOrder {
     if (a == b) {
       return 0;
     }
-    int rank = rank(a);
-    int order = Integer.compare(rank, rank(b));
-    if (order != 0) {
-      return order;
+    if (a.getClass() != b.getClass()) {
+      return Integer.compare(rank(a), rank(b));
     }
-    if (a instanceof Value.Text x && b instanceof Value.Text y) {
-      return x.value().compareTo(y.value());
-    } else if (a instanceof Value.Symbol x && b instanceof Value.Symbol y) {
-      return x.name().compareTo(y.name());
-    } else if (a instanceof Value.Int x && b instanceof Value.Int y) {
-      return x.value().compareTo(y.value());
-    } else if (a instanceof Value.Real x && b instanceof Value.Real y) {
-      return Double.compare(x.value(), y.value());
-    } else if (a instanceof Value.Bool x && b instanceof Value.Bool y) {
-      return Boolean.compare(x.value(), y.value());
-    } else if (a instanceof Value.Bytes x && b instanceof Value.Bytes y) {
-      return Arrays.compareUnsigned(x.shared(), y.shared());
-    } else if (a instanceof Value.Sequence x && b instanceof Value.Sequence y) {
-      return compare(x.elements(), y.elements());
-    } else if (a instanceof Value.Tuple x && b instanceof Value.Tuple y) {
-      return compare(x.elements(), y.elements());
-    } else if (a instanceof Value.Dictionary x && b instanceof Value.Dictionary y) {
-      return x.sorted().compareTo(y.sorted());
-    }
-    return 0;
+    return switch (a) {
+      case Value.Text x -> x.value().compareTo(((Value.Text) b).value());
+      case Value.Symbol x -> x.name().compareTo(((Value.Symbol) b).name());
+      case Value.Int x -> x.value().compareTo(((Value.Int) b).value());
+      case Value.Real x -> Double.compare(x.value(), ((Value.Real) b).value());
+      case Value.Bool x -> Boolean.compare(x.value(), ((Value.Bool) b).value());
+      case Value.Null _ -> 0;
+      case Value.Bytes x -> Arrays.compareUnsigned(x.shared(), ((Value.Bytes) b).shared());
+      case Value.Sequence x -> compare(x.elements(), ((Value.Sequence) b).elements());
+      case Value.Tuple x -> compare(x.elements(), ((Value.Tuple) b).elements());
+      case Value.Dictionary x -> x.sorted().compareTo(((Value.Dictionary) b).sorted());
+    };
   }
 
   private static int compare(List<Value> a, List<Value> b) {
@@ -47,24 +37,17 @@ final class ValueOrder {
   }
 
   private static int rank(Value value) {
-    if (value instanceof Value.Text) {
-      return 0;
-    } else if (value instanceof Value.Symbol) {
-      return 1;
-    } else if (value instanceof Value.Int) {
-      return 2;
-    } else if (value instanceof Value.Real) {
-      return 3;
-    } else if (value instanceof Value.Bool) {
-      return 4;
-    } else if (value instanceof Value.Null) {
-      return 5;
-    } else if (value instanceof Value.Bytes) {
-      return 6;
-    } else if (value instanceof Value.Sequence) {
-      return 7;
-    } else {
-      return value instanceof Value.Tuple ? 8 : 9;
-    }
+    return switch (value) {
+      case Value.Text _ -> 0;
+      case Value.Symbol _ -> 1;
+      case Value.Int _ -> 2;
+      case Value.Real _ -> 3;
+      case Value.Bool _ -> 4;
+      case Value.Null _ -> 5;
+      case Value.Bytes _ -> 6;
+      case Value.Sequence _ -> 7;
+      case Value.Tuple _ -> 8;
+      case Value.Dictionary _ -> 9;
+    };
   }
 }

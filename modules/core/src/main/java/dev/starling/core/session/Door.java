@@ -5,6 +5,8 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelSnapshot;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Critical;
 import dev.starling.core.message.CommsMessage.CriticalAck;
 import dev.starling.core.message.CommsMessage.CriticalProbe;
@@ -18,14 +20,18 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LinkMessage;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.message.TopologyMessage;
+import dev.starling.core.message.ViewMessage;
+import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.topic.Envelope;
 import java.util.ArrayList;
@@ -110,64 +116,51 @@ final class Door {
     return !atBase ? up(message) : isShut() ? null : down(message);
   }
 
-  private static boolean concernsOnlyTheLink(Message message) {
-    return message instanceof LinkMessage.Mark
-        || message instanceof LinkMessage.Receipt
-        || message instanceof SessionMessage.Ping
-        || message instanceof SessionMessage.Pong
-        || message instanceof SessionMessage.Crowd
-        || message instanceof SessionMessage.Started
-        || message instanceof SessionMessage.Leave
-        || message instanceof SessionMessage.Refused;
-  }
-
   private @Nullable Message up(Message message) {
-    if (concernsOnlyTheLink(message)
-        || message instanceof FeedMessage.Up
-        || message instanceof ProblemMessage
-        || message instanceof SessionMessage.Hello
-        || message instanceof LabelMessage.Unfollow
-        || hasOnlyOwnLabels(message)) {
-      return message;
-    } else if (message instanceof Relayable content) {
-      return upTo(base, content);
-    } else if (message instanceof Relayed relayed
-        && relayed.origin().equals(leaf)
-        && peers.isOrdinary(relayed.target())) {
-      return carrying(relayed, upTo(relayed.target(), relayed.payload()));
-    } else if (message instanceof LabelMessage.Follow) {
-      labels.repeatAll();
-      // Equal hashes would not show under which grants the leaf got its copies.
-      return new LabelMessage.Follow(LongList.wrap(new long[0]));
-    } else if (message instanceof LabelMessage.Missing) {
-      labels.repeatAll();
-      return message;
-    }
-    return refuseType(message);
+    return switch (message) {
+      case LinkMessage.Mark _, LinkMessage.Receipt _, FeedMessage.Up _, ProblemMessage _ -> message;
+      case SessionMessage.Hello _, SessionMessage.Ping _, SessionMessage.Pong _, SessionMessage.Crowd _, SessionMessage.Started _, SessionMessage.Leave _, SessionMessage.Refused _ -> message;
+      case Relayable content -> upTo(base, content);
+      case Relayed relayed ->
+          relayed.origin().equals(leaf) && peers.isOrdinary(relayed.target())
+              ? carrying(relayed, upTo(relayed.target(), relayed.payload()))
+              : refuseType(message);
+      case LabelMessage label -> labelsUp(label);
+      case SessionMessage.Probe _, SessionMessage.Probed _, SessionMessage.Twin _, SessionMessage.Forget _, CommsMessage.LinksDigest _, CommsMessage.LinksPull _, CommsMessage.Links _, FeedMessage.Down _, RosterMessage _, TopologyMessage _, OverlayMessage _, ViewMessage _, LockMessage _, AtomicMessage _ -> refuseType(message);
+    };
   }
 
-  private boolean hasOnlyOwnLabels(Message message) {
-    return message instanceof LabelMessage.Records all
-        ? all.records().stream().allMatch(record -> record.node().equals(leaf))
-        : message instanceof LabelMessage.Change change && change.changed().node().equals(leaf);
+  private @Nullable Message labelsUp(LabelMessage message) {
+    return switch (message) {
+      case LabelMessage.Records all -> all.records().stream().allMatch(record -> record.node().equals(leaf)) ? message : refuseType(message);
+      case LabelMessage.Change change -> change.changed().node().equals(leaf) ? message : refuseType(message);
+      case LabelMessage.Follow _ -> {
+        labels.repeatAll();
+        // Equal hashes would not show under which grants the leaf got its copies.
+        yield new LabelMessage.Follow(LongList.wrap(new long[0]));
+      }
+      case LabelMessage.Missing _ -> {
+        labels.repeatAll();
+        yield message;
+      }
+      case LabelMessage.Unfollow _ -> message;
+    };
   }
 
   private @Nullable Relayable upTo(String target, Relayable content) {
-    if (isReceipt(content)) {
-      return content;
-    } else if (content instanceof TopicSync sync) {
-      return labels.fromLeaf(target, sync);
-    } else if (content instanceof Topical topical) {
-      return publications(topical, this::mayPublish);
-    } else if (content instanceof Dated dated) {
-      return upTo(target, dated.undated()) == null ? null : dated;
-    } else if (!isDirect(content)) {
-      return refuseType(content);
-    } else if (grants().maySendTo(target)) {
-      return content;
-    }
-    problems.lacks(leaf, "to:" + target);
-    return null;
+    return switch (content) {
+      case CriticalAck _, StoredMessage.Answer _ -> content;
+      case TopicSync sync -> labels.fromLeaf(target, sync);
+      case Topical topical -> publications(topical, this::mayPublish);
+      case Dated dated -> upTo(target, dated.undated()) == null ? null : dated;
+      case Ordinary _, Critical _, CriticalProbe _, StoredMessage.Ask _, StoredMessage.Batch _ -> {
+        if (grants().maySendTo(target)) {
+          yield content;
+        }
+        problems.lacks(leaf, "to:" + target);
+        yield null;
+      }
+    };
   }
 
   private boolean mayPublish(Envelope envelope) {
@@ -190,36 +183,27 @@ final class Door {
   }
 
   private @Nullable Message down(Message message) {
-    if (concernsOnlyTheLink(message)
-        || message instanceof FeedMessage.Down
-        || message instanceof SessionMessage.Twin
-        || message instanceof TopologyMessage.State) {
-      return message;
-    } else if (message instanceof Relayable content) {
-      return downFrom(base, content);
-    } else if (message instanceof Relayed relayed && relayed.target().equals(leaf)) {
-      return carrying(relayed, downFrom(relayed.origin(), relayed.payload()));
-    } else if (message instanceof SessionMessage.Hello hello) {
-      return labels.toLeaf(hello);
-    } else if (message instanceof LabelMessage.Records records) {
-      return labels.toLeaf(records);
-    } else if (message instanceof LabelMessage.Change change) {
-      return labels.toLeaf(change);
-    } else if (message instanceof LabelMessage.Missing missing) {
-      return missing.node().equals(leaf) ? message : null;
-    } else if (message instanceof RosterMessage.Changes roster) {
-      roster.entries().stream()
-          .filter(entry -> entry.state() == RosterEntry.State.GONE)
-          .forEach(entry -> labels.forget(entry.node()));
-      return new RosterMessage.Changes(
-          roster.entries().stream().filter(entry -> !entry.leaf()).toList());
-    } else if (message instanceof TopologyMessage.Roles all) {
-      return new TopologyMessage.Roles(
+    return switch (message) {
+      case LinkMessage.Mark _, LinkMessage.Receipt _, FeedMessage.Down _, TopologyMessage.State _ -> message;
+      case SessionMessage.Ping _, SessionMessage.Pong _, SessionMessage.Crowd _, SessionMessage.Started _, SessionMessage.Leave _, SessionMessage.Refused _, SessionMessage.Twin _ -> message;
+      case Relayable content -> downFrom(base, content);
+      case Relayed relayed -> relayed.target().equals(leaf) ? carrying(relayed, downFrom(relayed.origin(), relayed.payload())) : null;
+      case SessionMessage.Hello hello -> labels.toLeaf(hello);
+      case SessionMessage.Forget forget -> peers.isOrdinary(forget.target()) ? message : null;
+      case LabelMessage.Records records -> labels.toLeaf(records);
+      case LabelMessage.Change change -> labels.toLeaf(change);
+      case LabelMessage.Missing missing -> missing.node().equals(leaf) ? message : null;
+      case RosterMessage.Changes roster -> {
+        roster.entries().stream()
+            .filter(entry -> entry.state() == RosterEntry.State.GONE)
+            .forEach(entry -> labels.forget(entry.node()));
+        yield new RosterMessage.Changes(
+            roster.entries().stream().filter(entry -> !entry.leaf()).toList());
+      }
+      case TopologyMessage.Roles all -> new TopologyMessage.Roles(
           all.roles().stream().filter(role -> peers.isOrdinary(role.node())).toList());
-    }
-    return message instanceof SessionMessage.Forget forget && peers.isOrdinary(forget.target())
-        ? message
-        : null;
+      case SessionMessage.Probe _, SessionMessage.Probed _, CommsMessage.LinksDigest _, CommsMessage.LinksPull _, CommsMessage.Links _, LabelMessage.Follow _, LabelMessage.Unfollow _, RosterMessage.Follow _, FeedMessage.Up _, ProblemMessage _, VoteMessage _, OverlayMessage _, ViewMessage _, LockMessage _, AtomicMessage _ -> null;
+    };
   }
 
   private @Nullable Relayable downFrom(String origin, Relayable content) {
@@ -228,34 +212,21 @@ final class Door {
         problems.betweenLeaves(origin, leaf);
       }
       return null;
-    } else if (content instanceof TopicSync sync) {
-      return labels.toLeaf(origin, sync);
-    } else if (content instanceof Dated dated) {
-      return downFrom(origin, dated.undated()) == null ? null : dated;
-    } else if (content instanceof Topical topical) {
-      return publications(
+    }
+    return switch (content) {
+      case TopicSync sync -> labels.toLeaf(origin, sync);
+      case Dated dated -> downFrom(origin, dated.undated()) == null ? null : dated;
+      case Topical topical -> publications(
           topical,
           envelope ->
               grants().maySubscribe(envelope.topic()) && maySpeakFor(origin, envelope.speaker()));
-    }
-    return isDirect(content) || isReceipt(content) ? content : null;
+      case Ordinary _, Critical _, CriticalProbe _, CriticalAck _, StoredMessage.Ask _, StoredMessage.Batch _, StoredMessage.Answer _ -> content;
+    };
   }
 
   private boolean maySpeakFor(String origin, @Nullable String speaker) {
     return speaker == null
         || (peers.rights().mayRelay(origin) && peers.rights().allows(speaker, Right.SEND));
-  }
-
-  private static boolean isDirect(Relayable content) {
-    return content instanceof Ordinary
-        || content instanceof Critical
-        || content instanceof CriticalProbe
-        || content instanceof StoredMessage.Ask
-        || content instanceof StoredMessage.Batch;
-  }
-
-  private static boolean isReceipt(Relayable content) {
-    return content instanceof CriticalAck || content instanceof StoredMessage.Answer;
   }
 
   /** A forbidden critical body keeps its number, or all later ones would wait for it. */

@@ -69,16 +69,17 @@ final class EpmdRequests {
   static void encode(EpmdRequest request, ByteBuf out) {
     int start = out.writerIndex();
     out.writeShort(0);
-    if (request instanceof EpmdRequest.Register register) {
-      out.writeByte(ALIVE2);
+    switch (request) {
+      case EpmdRequest.Register register -> {
+out.writeByte(ALIVE2);
       writeEntry(register.entry(), out);
-    } else if (request instanceof EpmdRequest.Lookup lookup) {
-      out.writeByte(PORT_PLEASE2);
+}
+      case EpmdRequest.Lookup lookup -> {
+out.writeByte(PORT_PLEASE2);
       out.writeCharSequence(lookup.name(), StandardCharsets.UTF_8);
-    } else if (request instanceof EpmdRequest.Names) {
-      out.writeByte(NAMES);
-    } else {
-      throw new IllegalArgumentException("never sent: " + request);
+}
+      case EpmdRequest.Names _ -> out.writeByte(NAMES);
+      case EpmdRequest.Kill _, EpmdRequest.Dump _, EpmdRequest.Stop _ -> throw new IllegalArgumentException("never sent: " + request);
     }
     out.setShort(start, out.writerIndex() - start - LENGTH_BYTES);
   }

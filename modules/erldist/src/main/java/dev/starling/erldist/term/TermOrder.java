@@ -60,33 +60,22 @@ final class TermOrder {
   }
 
   private static int rank(Term term) {
-    if (term instanceof IntegerTerm) {
-      return INTEGER;
-    } else if (term instanceof Atom) {
-      return ATOM;
-    } else if (term instanceof BinaryTerm || term instanceof BitString) {
-      return BITS;
-    } else if (term instanceof TupleTerm) {
-      return TUPLE;
-    } else if (term instanceof ListTerm list) {
-      return list.size() == 0 ? NIL : LIST;
-    } else if (term instanceof MapTerm) {
-      return MAP;
-    } else if (term instanceof FloatTerm) {
-      return FLOAT;
-    } else if (term instanceof Pid) {
-      return PID;
-    } else if (term instanceof Reference) {
-      return REFERENCE;
-    } else if (term instanceof ImproperList) {
-      return LIST;
-    } else if (term instanceof PortId) {
-      return PORT;
-    } else if (term instanceof NativeRecord) {
-      return RECORD;
-    } else {
-      return term instanceof ExportFun ? EXPORT : FUN;
-    }
+    return switch (term) {
+      case IntegerTerm _ -> INTEGER;
+      case Atom _ -> ATOM;
+      case BinaryTerm _, BitString _ -> BITS;
+      case TupleTerm _ -> TUPLE;
+      case ListTerm list -> list.size() == 0 ? NIL : LIST;
+      case MapTerm _ -> MAP;
+      case FloatTerm _ -> FLOAT;
+      case Pid _ -> PID;
+      case Reference _ -> REFERENCE;
+      case ImproperList _ -> LIST;
+      case PortId _ -> PORT;
+      case NativeRecord _ -> RECORD;
+      case ExportFun _ -> EXPORT;
+      case OpaqueFun _ -> FUN;
+    };
   }
 
   private static int compareIntegers(IntegerTerm a, IntegerTerm b) {

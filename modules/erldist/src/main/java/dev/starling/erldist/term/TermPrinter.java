@@ -49,58 +49,50 @@ final class TermPrinter {
   }
 
   private void appendWhole(Term term) {
-    if (term instanceof Atom atom) {
-      atom(atom.name());
-    } else if (term instanceof IntegerTerm integer) {
-      integer(integer);
-    } else if (term instanceof FloatTerm number) {
-      text.append(Double.toString(number.value()).replace('E', 'e'));
-    } else if (term instanceof BinaryTerm binary) {
-      binary(binary);
-    } else if (term instanceof BitString bits) {
-      bitString(bits);
-    } else if (term instanceof TupleTerm tuple) {
-      text.append('{');
+    switch (term) {
+      case Atom atom -> atom(atom.name());
+      case IntegerTerm integer -> integer(integer);
+      case FloatTerm number -> text.append(Double.toString(number.value()).replace('E', 'e'));
+      case BinaryTerm binary -> binary(binary);
+      case BitString bits -> bitString(bits);
+      case TupleTerm tuple -> {
+text.append('{');
       elements(tuple.elements());
       text.append('}');
-    } else if (term instanceof ListTerm list) {
-      list(list);
-    } else if (term instanceof ImproperList list) {
-      text.append('[');
+}
+      case ListTerm list -> list(list);
+      case ImproperList list -> {
+text.append('[');
       elements(list.elements());
       text.append('|');
       append(list.tail());
       text.append(']');
-    } else if (term instanceof MapTerm map) {
-      map(map);
-    } else if (term instanceof NativeRecord record) {
-      record(record);
-    } else {
-      appendIdentity(term);
-    }
-  }
-
-  private void appendIdentity(Term term) {
-    if (term instanceof Pid pid) {
-      text.append("#Pid<").append(pid.node().name());
+}
+      case MapTerm map -> map(map);
+      case NativeRecord record -> record(record);
+      case Pid pid -> {
+text.append("#Pid<").append(pid.node().name());
       text.append('.').append(pid.id()).append('.').append(pid.serial()).append('>');
-    } else if (term instanceof PortId port) {
-      text.append("#Port<").append(port.node().name());
+}
+      case PortId port -> {
+text.append("#Port<").append(port.node().name());
       text.append('.').append(Long.toUnsignedString(port.id())).append('>');
-    } else if (term instanceof Reference reference) {
-      text.append("#Ref<").append(reference.node().name());
+}
+      case Reference reference -> {
+text.append("#Ref<").append(reference.node().name());
       for (int i = reference.wordCount() - 1; i >= 0; i--) {
         text.append('.').append(Integer.toUnsignedString(reference.word(i)));
       }
       text.append('>');
-    } else if (term instanceof ExportFun export) {
-      text.append("fun ");
+}
+      case ExportFun export -> {
+text.append("fun ");
       atom(export.module().name());
       text.append(':');
       atom(export.function().name());
       text.append('/').append(export.arity());
-    } else if (term instanceof OpaqueFun fun) {
-      text.append("#Fun<").append(fun.encoded().length()).append(" bytes>");
+}
+      case OpaqueFun fun -> text.append("#Fun<").append(fun.encoded().length()).append(" bytes>");
     }
   }
 

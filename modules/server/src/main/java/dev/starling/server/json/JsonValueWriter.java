@@ -59,37 +59,33 @@ public final class JsonValueWriter {
   }
 
   public static void write(Value value, JsonGenerator out) {
-    if (value instanceof Value.Null) {
-      out.writeNull();
-    } else if (value instanceof Value.Bool bool) {
-      out.writeBoolean(bool.value());
-    } else if (value instanceof Value.Int integer) {
-      out.writeNumber(integer.value());
-    } else if (value instanceof Value.Real real) {
-      // Always has a decimal point, so that it is read as a float again.
+    switch (value) {
+      case Value.Null _ -> out.writeNull();
+      case Value.Bool bool -> out.writeBoolean(bool.value());
+      case Value.Int integer -> out.writeNumber(integer.value());
+      case Value.Real real -> {
+// Always has a decimal point, so that it is read as a float again.
       out.writeNumber(Double.toString(real.value()));
-    } else if (value instanceof Value.Text text) {
-      out.writeString(text.value());
-    } else if (value instanceof Value.Symbol symbol) {
-      out.writeString(symbol.name());
-    } else if (value instanceof Value.Bytes bytes) {
-      out.writeStartObject();
+}
+      case Value.Text text -> out.writeString(text.value());
+      case Value.Symbol symbol -> out.writeString(symbol.name());
+      case Value.Bytes bytes -> {
+out.writeStartObject();
       out.writeName(JsonValueReader.BYTES);
       out.writeString(Base64.getEncoder().encodeToString(bytes.toByteArray()));
       out.writeEndObject();
-    } else if (value instanceof Value.Sequence list) {
-      writeArray(list.elements(), out);
-    } else if (value instanceof Value.Tuple tuple) {
-      writeArray(tuple.elements(), out);
-    } else {
-      Value.Dictionary map = (Value.Dictionary) value;
-      out.writeStartObject();
+}
+      case Value.Sequence list -> writeArray(list.elements(), out);
+      case Value.Tuple tuple -> writeArray(tuple.elements(), out);
+      case Value.Dictionary map -> {
+out.writeStartObject();
       if (isObject(map)) {
         writeEntries(map, out);
       } else {
         writePairs(map, out);
       }
       out.writeEndObject();
+}
     }
   }
 

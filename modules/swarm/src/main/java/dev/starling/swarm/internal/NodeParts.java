@@ -185,10 +185,9 @@ final class NodeParts {
     this.views =
         views(
             executor,
-            executor,
             executor::executeBatched,
             labels::endHold);
-    this.beamViews = views(executor::executeInternal, executor::executeInternal, Runnable::run, () -> {});
+    this.beamViews = views(executor::executeInternal, Runnable::run, () -> {});
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
         new Permissions(
@@ -295,7 +294,7 @@ final class NodeParts {
    * @param callbacks runs the functions that depend on their calls
    */
   private SwarmViews views(
-      Executor listeners, Executor subscribers, Executor callbacks, Runnable onTagQuery) {
+      Executor listeners, Executor callbacks, Runnable onTagQuery) {
     PendingCalls calls =
         new PendingCalls(() -> new SwarmException(node.name() + " is closed"), callbacks);
     return new SwarmViews(
@@ -305,7 +304,7 @@ final class NodeParts {
         inbox,
         labels,
         onTagQuery,
-        new Topics(loop, topics, subscribers, calls, Topics::await),
+        new Topics(loop, topics, listeners, calls, Topics::await),
         new EventHub(listeners, memory.share()),
         calls);
   }

@@ -119,31 +119,31 @@ public final class JacksonCodec<T> implements Codec<T> {
   }
 
   private static JsonNode toNode(Value value) {
-    if (value instanceof Value.Dictionary map) {
-      ObjectNode object = NODES.objectNode();
+    return switch (value) {
+      case Value.Dictionary map -> {
+ObjectNode object = NODES.objectNode();
       map.entries().forEach((key, each) -> object.set(key.as(String.class), toNode(each)));
-      return object;
-    } else if (value instanceof Value.Sequence || value instanceof Value.Tuple) {
-      ArrayNode array = NODES.arrayNode();
+      yield object;
+}
+      case Value.Sequence _, Value.Tuple _ -> {
+ArrayNode array = NODES.arrayNode();
       value.asList(Value.class).forEach(element -> array.add(toNode(element)));
-      return array;
-    } else if (value instanceof Value.Int integer) {
-      int bits = integer.value().bitLength();
+      yield array;
+}
+      case Value.Int integer -> {
+int bits = integer.value().bitLength();
       if (bits < Integer.SIZE) {
-        return NODES.numberNode(integer.value().intValue());
+        yield NODES.numberNode(integer.value().intValue());
       }
-      return bits < Long.SIZE
+      yield bits < Long.SIZE
           ? NODES.numberNode(integer.value().longValue())
           : NODES.numberNode(integer.value());
-    } else if (value instanceof Value.Real real) {
-      return NODES.numberNode(real.value());
-    } else if (value instanceof Value.Bool bool) {
-      return NODES.booleanNode(bool.value());
-    } else if (value instanceof Value.Bytes bytes) {
-      return NODES.binaryNode(bytes.toByteArray());
-    }
-    return value instanceof Value.Null
-        ? NODES.nullNode()
-        : NODES.stringNode(value.as(String.class));
+}
+      case Value.Real real -> NODES.numberNode(real.value());
+      case Value.Bool bool -> NODES.booleanNode(bool.value());
+      case Value.Bytes bytes -> NODES.binaryNode(bytes.toByteArray());
+      case Value.Null _ -> NODES.nullNode();
+      case Value.Text _, Value.Symbol _ -> NODES.stringNode(value.as(String.class));
+    };
   }
 }

@@ -35,27 +35,20 @@ final class EntityTag {
   }
 
   private static void write(Value value, ByteArrayOutputStream out) {
-    if (value instanceof Value.Null) {
-      writeText('a', "nil", out);
-    } else if (value instanceof Value.Bool bool) {
-      writeText('a', Boolean.toString(bool.value()), out);
-    } else if (value instanceof Value.Symbol atom) {
-      writeText('a', atom.name(), out);
-    } else if (value instanceof Value.Int integer) {
-      writeText('i', integer.value().toString(), out);
-    } else if (value instanceof Value.Real real) {
-      writeText('f', HexFormat.of().toHexDigits(Double.doubleToLongBits(real.value())), out);
-    } else if (value instanceof Value.Text text) {
-      writeText('s', text.value(), out);
-    } else if (value instanceof Value.Bytes bytes) {
-      writeHead('b', bytes.length(), out);
+    switch (value) {
+      case Value.Null _ -> writeText('a', "nil", out);
+      case Value.Bool bool -> writeText('a', Boolean.toString(bool.value()), out);
+      case Value.Symbol atom -> writeText('a', atom.name(), out);
+      case Value.Int integer -> writeText('i', integer.value().toString(), out);
+      case Value.Real real -> writeText('f', HexFormat.of().toHexDigits(Double.doubleToLongBits(real.value())), out);
+      case Value.Text text -> writeText('s', text.value(), out);
+      case Value.Bytes bytes -> {
+writeHead('b', bytes.length(), out);
       out.writeBytes(bytes.toByteArray());
-    } else if (value instanceof Value.Sequence list) {
-      writeElements('l', list.elements(), out);
-    } else if (value instanceof Value.Tuple tuple) {
-      writeElements('t', tuple.elements(), out);
-    } else {
-      writeMap((Value.Dictionary) value, out);
+}
+      case Value.Sequence list -> writeElements('l', list.elements(), out);
+      case Value.Tuple tuple -> writeElements('t', tuple.elements(), out);
+      case Value.Dictionary map -> writeMap(map, out);
     }
   }
 

@@ -88,19 +88,17 @@ public final class JournalRecords {
 
   /** Encodes an entry; into several records if it has too many changes for one. */
   public List<byte[]> encode(StateJournal.Entry entry) {
-    if (entry instanceof StateJournal.IncarnationChanged started) {
-      return List.of(incarnation(started.incarnation()));
-    } else if (entry instanceof StateJournal.Voted promised) {
-      return promise(promised.vote());
-    } else if (entry instanceof StateJournal.Locks locks) {
-      return locks(locks.changes());
-    } else if (entry instanceof StateJournal.HomeChanged changed) {
-      return MoveRecords.encode(changed.home());
-    } else if (entry instanceof StateJournal.Superseded
-        || entry instanceof StateJournal.LeftBehind) {
-      throw new IllegalArgumentException("superseded state is not part of the journal");
-    }
-    List<Delta<OverlayKey, Value.Dictionary>> deltas = ((StateJournal.Changes) entry).deltas();
+    return switch (entry) {
+      case StateJournal.IncarnationChanged started -> List.of(incarnation(started.incarnation()));
+      case StateJournal.Voted promised -> promise(promised.vote());
+      case StateJournal.Locks locks -> locks(locks.changes());
+      case StateJournal.HomeChanged changed -> MoveRecords.encode(changed.home());
+      case StateJournal.Superseded _, StateJournal.LeftBehind _ -> throw new IllegalArgumentException("superseded state is not part of the journal");
+      case StateJournal.Changes changes -> encodeChanges(changes.deltas());
+    };
+  }
+
+  private List<byte[]> encodeChanges(List<Delta<OverlayKey, Value.Dictionary>> deltas) {
     List<byte[]> all = new ArrayList<>(1);
     for (int from = 0; from < deltas.size(); from += MAX_CHANGES_PER_RECORD) {
       int to = Math.min(from + MAX_CHANGES_PER_RECORD, deltas.size());

@@ -263,12 +263,10 @@ public final class EventHub {
 
     @Override
     protected void handle(Entry entry) {
-      if (entry instanceof Combined combined) {
-        combined.changes().all().forEach(this::deliver);
-      } else if (entry instanceof Gap gap) {
-        deliver(new EventsMissed(gap.atMillis, gap.count));
-      } else {
-        deliver(((Waiting) entry).event());
+      switch (entry) {
+        case Combined combined -> combined.changes().all().forEach(this::deliver);
+        case Gap gap -> deliver(new EventsMissed(gap.atMillis, gap.count));
+        case Waiting waiting -> deliver(waiting.event());
       }
     }
 

@@ -120,26 +120,17 @@ final class PackedWriter {
   }
 
   private void value(Value value) {
-    if (value instanceof Value.Text text) {
-      text(PackedFormat.TEXT, text.value());
-    } else if (value instanceof Value.Int integer) {
-      integer(integer.value());
-    } else if (value instanceof Value.Real real) {
-      real(real.value());
-    } else if (value instanceof Value.Sequence list) {
-      elements(PackedFormat.LIST, list.elements());
-    } else if (value instanceof Value.Dictionary map) {
-      map(map.entries());
-    } else if (value instanceof Value.Tuple tuple) {
-      elements(PackedFormat.TUPLE, tuple.elements());
-    } else if (value instanceof Value.Symbol atom) {
-      text(PackedFormat.ATOM, atom.name());
-    } else if (value instanceof Value.Bytes bytes) {
-      bytes(PackedFormat.BYTES, bytes.toByteArray());
-    } else if (value instanceof Value.Bool bool) {
-      number(bool.value() ? PackedFormat.TRUE : PackedFormat.FALSE);
-    } else {
-      number(PackedFormat.NULL);
+    switch (value) {
+      case Value.Text text -> text(PackedFormat.TEXT, text.value());
+      case Value.Int integer -> integer(integer.value());
+      case Value.Real real -> real(real.value());
+      case Value.Sequence list -> elements(PackedFormat.LIST, list.elements());
+      case Value.Dictionary map -> map(map.entries());
+      case Value.Tuple tuple -> elements(PackedFormat.TUPLE, tuple.elements());
+      case Value.Symbol atom -> text(PackedFormat.ATOM, atom.name());
+      case Value.Bytes bytes -> bytes(PackedFormat.BYTES, bytes.toByteArray());
+      case Value.Bool bool -> number(bool.value() ? PackedFormat.TRUE : PackedFormat.FALSE);
+      case Value.Null _ -> number(PackedFormat.NULL);
     }
   }
 

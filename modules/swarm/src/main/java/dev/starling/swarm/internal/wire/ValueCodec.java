@@ -3,10 +3,18 @@ package dev.starling.swarm.internal.wire;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.BitString;
+import dev.starling.erldist.term.ExportFun;
 import dev.starling.erldist.term.FloatTerm;
+import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.NativeRecord;
+import dev.starling.erldist.term.OpaqueFun;
+import dev.starling.erldist.term.Pid;
+import dev.starling.erldist.term.PortId;
+import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
@@ -100,36 +108,31 @@ public final class ValueCodec {
   }
 
   private static Term toTerm(Value value, Form form) {
-    if (value instanceof Value.Null) {
-      return Atom.NIL;
-    } else if (value instanceof Value.Bool bool) {
-      return Atom.of(bool.value());
-    } else if (value instanceof Value.Int integer) {
-      return IntegerTerm.of(integer.value());
-    } else if (value instanceof Value.Real real) {
-      return FloatTerm.of(real.value());
-    } else if (value instanceof Value.Text text) {
-      return form == Form.EXACT ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
-    } else if (value instanceof Value.Bytes bytes) {
-      BinaryTerm binary = BinaryTerm.wrap(bytes.toByteArray());
-      return form == Form.EXACT ? TupleTerm.of(BYTES, binary) : binary;
-    } else if (value instanceof Value.Symbol symbol) {
-      return Atom.of(symbol.name());
-    } else if (value instanceof Value.Sequence sequence) {
-      return new ListTerm(toTerms(sequence.elements(), form));
-    } else if (value instanceof Value.Tuple tuple) {
-      Term restored = form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == Form.MESSAGE);
+    return switch (value) {
+      case Value.Null _ -> Atom.NIL;
+      case Value.Bool bool -> Atom.of(bool.value());
+      case Value.Int integer -> IntegerTerm.of(integer.value());
+      case Value.Real real -> FloatTerm.of(real.value());
+      case Value.Text text -> form == Form.EXACT ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
+      case Value.Bytes bytes -> {
+BinaryTerm binary = BinaryTerm.wrap(bytes.toByteArray());
+      yield form == Form.EXACT ? TupleTerm.of(BYTES, binary) : binary;
+}
+      case Value.Symbol symbol -> Atom.of(symbol.name());
+      case Value.Sequence sequence -> new ListTerm(toTerms(sequence.elements(), form));
+      case Value.Tuple tuple -> {
+Term restored = form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == Form.MESSAGE);
       if (restored != null) {
-        return restored;
+        yield restored;
       }
       List<Term> elements = toTerms(tuple.elements(), form);
       if (form == Form.EXACT && !elements.isEmpty() && isMark(elements.get(0))) {
         elements.add(0, TUPLE);
       }
-      return new TupleTerm(elements);
-    }
-    Map<Value, Value> entries = ((Value.Dictionary) value).entries();
-    return form == Form.EXACT ? toExactMap(entries) : toMap(entries, form);
+      yield new TupleTerm(elements);
+}
+      case Value.Dictionary map -> form == Form.EXACT ? toExactMap(map.entries()) : toMap(map.entries(), form);
+    };
   }
 
   private static MapTerm toExactMap(Map<Value, Value> entries) {
@@ -205,29 +208,30 @@ public final class ValueCodec {
   }
 
   private static Value fromTerm(Term term, Form form) {
-    if (term instanceof Atom atom) {
-      return Value.atom(atom.name());
-    } else if (term instanceof IntegerTerm integer) {
-      return new Value.Int(integer.bigValue());
-    } else if (term instanceof FloatTerm real) {
-      return new Value.Real(real.value());
-    } else if (term instanceof BinaryTerm binary) {
-      return fromBinary(binary, form);
-    } else if (term instanceof ListTerm list) {
-      return new Value.Sequence(fromTerms(list.elements(), form));
-    } else if (term instanceof TupleTerm tuple) {
-      return form == Form.MESSAGE && OpaqueTerms.looksWrapped(tuple)
+    return switch (term) {
+      case Atom atom -> Value.atom(atom.name());
+      case IntegerTerm integer -> new Value.Int(integer.bigValue());
+      case FloatTerm real -> new Value.Real(real.value());
+      case BinaryTerm binary -> fromBinary(binary, form);
+      case ListTerm list -> new Value.Sequence(fromTerms(list.elements(), form));
+      case TupleTerm tuple -> form == Form.MESSAGE && OpaqueTerms.looksWrapped(tuple)
           ? OpaqueTerms.wrap(tuple)
           : fromTuple(tuple, form);
-    } else if (term instanceof MapTerm map) {
-      List<Value> keys = new ArrayList<>(map.size());
+      case MapTerm map -> {
+List<Value> keys = new ArrayList<>(map.size());
       List<Value> values = new ArrayList<>(map.size());
       for (int i = 0; i < map.size(); i++) {
         keys.add(fromTerm(map.keyAt(i), form));
         values.add(fromTerm(map.valueAt(i), form));
       }
-      return Value.map(keys, values);
-    } else if (form == Form.MESSAGE) {
+      yield Value.map(keys, values);
+}
+      case BitString _, ExportFun _, ImproperList _, NativeRecord _, OpaqueFun _, Pid _, PortId _, Reference _ -> fromOpaque(term, form);
+    };
+  }
+
+  private static Value fromOpaque(Term term, Form form) {
+    if (form == Form.MESSAGE) {
       return OpaqueTerms.wrap(term);
     }
     throw new IllegalArgumentException(
