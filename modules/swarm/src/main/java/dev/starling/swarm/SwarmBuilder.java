@@ -719,7 +719,8 @@ public final class SwarmBuilder {
 
   /**
    * Runs listeners, message handlers, exposed functions, and functions that depend on completion
-   * stages. Default: daemon threads of the swarm, as many as are busy: 64 platform threads, then virtual ones. They run at most 64 exposed functions at a time.
+   * stages. Default: daemon threads of the swarm, as many as are busy: 64 platform threads, then
+   * virtual ones. They run at most 64 exposed functions at a time.
    */
   public SwarmBuilder listenerExecutor(Executor executor) {
     this.listenerExecutor = Objects.requireNonNull(executor);

@@ -323,11 +323,11 @@ final class ValueMapper {
       case Value.Symbol symbol -> "the atom " + symbol.name();
       case Value.Bytes bytes -> bytes.length() + " bytes";
       case Value.Dictionary map -> {
-String struct = ElixirForms.structName(map);
-      yield struct != null
-          ? "the struct " + struct
-          : "a map with " + map.entries().size() + (map.entries().size() == 1 ? " key" : " keys");
-}
+        String struct = ElixirForms.structName(map);
+        yield struct != null
+            ? "the struct " + struct
+            : "a map with " + map.entries().size() + (map.entries().size() == 1 ? " key" : " keys");
+      }
       case Value.Tuple _ -> BeamPid.in(value) != null ? "a pid" : "a tuple";
       case Value.Sequence _ -> "a list";
     };

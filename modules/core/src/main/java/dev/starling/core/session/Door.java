@@ -119,21 +119,46 @@ final class Door {
   private @Nullable Message up(Message message) {
     return switch (message) {
       case LinkMessage.Mark _, LinkMessage.Receipt _, FeedMessage.Up _, ProblemMessage _ -> message;
-      case SessionMessage.Hello _, SessionMessage.Ping _, SessionMessage.Pong _, SessionMessage.Crowd _, SessionMessage.Started _, SessionMessage.Leave _, SessionMessage.Refused _ -> message;
+      case SessionMessage.Hello _,
+          SessionMessage.Ping _,
+          SessionMessage.Pong _,
+          SessionMessage.Crowd _,
+          SessionMessage.Started _,
+          SessionMessage.Leave _,
+          SessionMessage.Refused _ ->
+          message;
       case Relayable content -> upTo(base, content);
       case Relayed relayed ->
           relayed.origin().equals(leaf) && peers.isOrdinary(relayed.target())
               ? carrying(relayed, upTo(relayed.target(), relayed.payload()))
               : refuseType(message);
       case LabelMessage label -> labelsUp(label);
-      case SessionMessage.Probe _, SessionMessage.Probed _, SessionMessage.Twin _, SessionMessage.Forget _, CommsMessage.LinksDigest _, CommsMessage.LinksPull _, CommsMessage.Links _, FeedMessage.Down _, RosterMessage _, TopologyMessage _, OverlayMessage _, ViewMessage _, LockMessage _, AtomicMessage _ -> refuseType(message);
+      case SessionMessage.Probe _,
+          SessionMessage.Probed _,
+          SessionMessage.Twin _,
+          SessionMessage.Forget _,
+          CommsMessage.LinksDigest _,
+          CommsMessage.LinksPull _,
+          CommsMessage.Links _,
+          FeedMessage.Down _,
+          RosterMessage _,
+          TopologyMessage _,
+          OverlayMessage _,
+          ViewMessage _,
+          LockMessage _,
+          AtomicMessage _ ->
+          refuseType(message);
     };
   }
 
   private @Nullable Message labelsUp(LabelMessage message) {
     return switch (message) {
-      case LabelMessage.Records all -> all.records().stream().allMatch(record -> record.node().equals(leaf)) ? message : refuseType(message);
-      case LabelMessage.Change change -> change.changed().node().equals(leaf) ? message : refuseType(message);
+      case LabelMessage.Records all ->
+          all.records().stream().allMatch(record -> record.node().equals(leaf))
+              ? message
+              : refuseType(message);
+      case LabelMessage.Change change ->
+          change.changed().node().equals(leaf) ? message : refuseType(message);
       case LabelMessage.Follow _ -> {
         labels.repeatAll();
         // Equal hashes would not show under which grants the leaf got its copies.
@@ -184,10 +209,21 @@ final class Door {
 
   private @Nullable Message down(Message message) {
     return switch (message) {
-      case LinkMessage.Mark _, LinkMessage.Receipt _, FeedMessage.Down _, TopologyMessage.State _ -> message;
-      case SessionMessage.Ping _, SessionMessage.Pong _, SessionMessage.Crowd _, SessionMessage.Started _, SessionMessage.Leave _, SessionMessage.Refused _, SessionMessage.Twin _ -> message;
+      case LinkMessage.Mark _, LinkMessage.Receipt _, FeedMessage.Down _, TopologyMessage.State _ ->
+          message;
+      case SessionMessage.Ping _,
+          SessionMessage.Pong _,
+          SessionMessage.Crowd _,
+          SessionMessage.Started _,
+          SessionMessage.Leave _,
+          SessionMessage.Refused _,
+          SessionMessage.Twin _ ->
+          message;
       case Relayable content -> downFrom(base, content);
-      case Relayed relayed -> relayed.target().equals(leaf) ? carrying(relayed, downFrom(relayed.origin(), relayed.payload())) : null;
+      case Relayed relayed ->
+          relayed.target().equals(leaf)
+              ? carrying(relayed, downFrom(relayed.origin(), relayed.payload()))
+              : null;
       case SessionMessage.Hello hello -> labels.toLeaf(hello);
       case SessionMessage.Forget forget -> peers.isOrdinary(forget.target()) ? message : null;
       case LabelMessage.Records records -> labels.toLeaf(records);
@@ -200,9 +236,25 @@ final class Door {
         yield new RosterMessage.Changes(
             roster.entries().stream().filter(entry -> !entry.leaf()).toList());
       }
-      case TopologyMessage.Roles all -> new TopologyMessage.Roles(
-          all.roles().stream().filter(role -> peers.isOrdinary(role.node())).toList());
-      case SessionMessage.Probe _, SessionMessage.Probed _, CommsMessage.LinksDigest _, CommsMessage.LinksPull _, CommsMessage.Links _, LabelMessage.Follow _, LabelMessage.Unfollow _, RosterMessage.Follow _, FeedMessage.Up _, ProblemMessage _, VoteMessage _, OverlayMessage _, ViewMessage _, LockMessage _, AtomicMessage _ -> null;
+      case TopologyMessage.Roles all ->
+          new TopologyMessage.Roles(
+              all.roles().stream().filter(role -> peers.isOrdinary(role.node())).toList());
+      case SessionMessage.Probe _,
+          SessionMessage.Probed _,
+          CommsMessage.LinksDigest _,
+          CommsMessage.LinksPull _,
+          CommsMessage.Links _,
+          LabelMessage.Follow _,
+          LabelMessage.Unfollow _,
+          RosterMessage.Follow _,
+          FeedMessage.Up _,
+          ProblemMessage _,
+          VoteMessage _,
+          OverlayMessage _,
+          ViewMessage _,
+          LockMessage _,
+          AtomicMessage _ ->
+          null;
     };
   }
 
@@ -216,11 +268,20 @@ final class Door {
     return switch (content) {
       case TopicSync sync -> labels.toLeaf(origin, sync);
       case Dated dated -> downFrom(origin, dated.undated()) == null ? null : dated;
-      case Topical topical -> publications(
-          topical,
-          envelope ->
-              grants().maySubscribe(envelope.topic()) && maySpeakFor(origin, envelope.speaker()));
-      case Ordinary _, Critical _, CriticalProbe _, CriticalAck _, StoredMessage.Ask _, StoredMessage.Batch _, StoredMessage.Answer _ -> content;
+      case Topical topical ->
+          publications(
+              topical,
+              envelope ->
+                  grants().maySubscribe(envelope.topic())
+                      && maySpeakFor(origin, envelope.speaker()));
+      case Ordinary _,
+          Critical _,
+          CriticalProbe _,
+          CriticalAck _,
+          StoredMessage.Ask _,
+          StoredMessage.Batch _,
+          StoredMessage.Answer _ ->
+          content;
     };
   }
 

@@ -71,15 +71,16 @@ final class EpmdRequests {
     out.writeShort(0);
     switch (request) {
       case EpmdRequest.Register register -> {
-out.writeByte(ALIVE2);
-      writeEntry(register.entry(), out);
-}
+        out.writeByte(ALIVE2);
+        writeEntry(register.entry(), out);
+      }
       case EpmdRequest.Lookup lookup -> {
-out.writeByte(PORT_PLEASE2);
-      out.writeCharSequence(lookup.name(), StandardCharsets.UTF_8);
-}
+        out.writeByte(PORT_PLEASE2);
+        out.writeCharSequence(lookup.name(), StandardCharsets.UTF_8);
+      }
       case EpmdRequest.Names _ -> out.writeByte(NAMES);
-      case EpmdRequest.Kill _, EpmdRequest.Dump _, EpmdRequest.Stop _ -> throw new IllegalArgumentException("never sent: " + request);
+      case EpmdRequest.Kill _, EpmdRequest.Dump _, EpmdRequest.Stop _ ->
+          throw new IllegalArgumentException("never sent: " + request);
     }
     out.setShort(start, out.writerIndex() - start - LENGTH_BYTES);
   }

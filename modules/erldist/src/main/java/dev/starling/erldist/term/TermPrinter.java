@@ -56,42 +56,42 @@ final class TermPrinter {
       case BinaryTerm binary -> binary(binary);
       case BitString bits -> bitString(bits);
       case TupleTerm tuple -> {
-text.append('{');
-      elements(tuple.elements());
-      text.append('}');
-}
+        text.append('{');
+        elements(tuple.elements());
+        text.append('}');
+      }
       case ListTerm list -> list(list);
       case ImproperList list -> {
-text.append('[');
-      elements(list.elements());
-      text.append('|');
-      append(list.tail());
-      text.append(']');
-}
+        text.append('[');
+        elements(list.elements());
+        text.append('|');
+        append(list.tail());
+        text.append(']');
+      }
       case MapTerm map -> map(map);
       case NativeRecord record -> record(record);
       case Pid pid -> {
-text.append("#Pid<").append(pid.node().name());
-      text.append('.').append(pid.id()).append('.').append(pid.serial()).append('>');
-}
-      case PortId port -> {
-text.append("#Port<").append(port.node().name());
-      text.append('.').append(Long.toUnsignedString(port.id())).append('>');
-}
-      case Reference reference -> {
-text.append("#Ref<").append(reference.node().name());
-      for (int i = reference.wordCount() - 1; i >= 0; i--) {
-        text.append('.').append(Integer.toUnsignedString(reference.word(i)));
+        text.append("#Pid<").append(pid.node().name());
+        text.append('.').append(pid.id()).append('.').append(pid.serial()).append('>');
       }
-      text.append('>');
-}
+      case PortId port -> {
+        text.append("#Port<").append(port.node().name());
+        text.append('.').append(Long.toUnsignedString(port.id())).append('>');
+      }
+      case Reference reference -> {
+        text.append("#Ref<").append(reference.node().name());
+        for (int i = reference.wordCount() - 1; i >= 0; i--) {
+          text.append('.').append(Integer.toUnsignedString(reference.word(i)));
+        }
+        text.append('>');
+      }
       case ExportFun export -> {
-text.append("fun ");
-      atom(export.module().name());
-      text.append(':');
-      atom(export.function().name());
-      text.append('/').append(export.arity());
-}
+        text.append("fun ");
+        atom(export.module().name());
+        text.append(':');
+        atom(export.function().name());
+        text.append('/').append(export.arity());
+      }
       case OpaqueFun fun -> text.append("#Fun<").append(fun.encoded().length()).append(" bytes>");
     }
   }

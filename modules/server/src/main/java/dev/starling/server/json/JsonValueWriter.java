@@ -64,28 +64,28 @@ public final class JsonValueWriter {
       case Value.Bool bool -> out.writeBoolean(bool.value());
       case Value.Int integer -> out.writeNumber(integer.value());
       case Value.Real real -> {
-// Always has a decimal point, so that it is read as a float again.
-      out.writeNumber(Double.toString(real.value()));
-}
+        // Always has a decimal point, so that it is read as a float again.
+        out.writeNumber(Double.toString(real.value()));
+      }
       case Value.Text text -> out.writeString(text.value());
       case Value.Symbol symbol -> out.writeString(symbol.name());
       case Value.Bytes bytes -> {
-out.writeStartObject();
-      out.writeName(JsonValueReader.BYTES);
-      out.writeString(Base64.getEncoder().encodeToString(bytes.toByteArray()));
-      out.writeEndObject();
-}
+        out.writeStartObject();
+        out.writeName(JsonValueReader.BYTES);
+        out.writeString(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        out.writeEndObject();
+      }
       case Value.Sequence list -> writeArray(list.elements(), out);
       case Value.Tuple tuple -> writeArray(tuple.elements(), out);
       case Value.Dictionary map -> {
-out.writeStartObject();
-      if (isObject(map)) {
-        writeEntries(map, out);
-      } else {
-        writePairs(map, out);
+        out.writeStartObject();
+        if (isObject(map)) {
+          writeEntries(map, out);
+        } else {
+          writePairs(map, out);
+        }
+        out.writeEndObject();
       }
-      out.writeEndObject();
-}
     }
   }
 

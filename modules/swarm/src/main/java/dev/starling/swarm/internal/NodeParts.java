@@ -143,7 +143,9 @@ final class NodeParts {
             .creation(Incarnations.creation(incarnation))
             .callbackExecutor(Runnable::run)
             .build();
-    this.executor = new ListenerExecutor(settings.resources().listenerExecutor(), node.name(), node.eventLoop());
+    this.executor =
+        new ListenerExecutor(
+            settings.resources().listenerExecutor(), node.name(), node.eventLoop());
     this.bundles =
         new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
     ErlTransport transport =
@@ -182,11 +184,7 @@ final class NodeParts {
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);
-    this.views =
-        views(
-            executor,
-            executor::executeBatched,
-            labels::endHold);
+    this.views = views(executor, executor::executeBatched, labels::endHold);
     this.beamViews = views(executor::executeInternal, Runnable::run, () -> {});
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
@@ -194,8 +192,7 @@ final class NodeParts {
             RightsAccess.of(settings.security().rights()).appliedBy(node.name()),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
-    this.receivers =
-        new Receivers(executor, node.eventLoop(), permissions, memory.share());
+    this.receivers = new Receivers(executor, node.eventLoop(), permissions, memory.share());
     this.connector = new UserConnector(node, loop, transport, views.calls);
     this.mesh =
         new MeshCompletion(
@@ -293,8 +290,7 @@ final class NodeParts {
    * @param subscribers runs their subscribers of topics
    * @param callbacks runs the functions that depend on their calls
    */
-  private SwarmViews views(
-      Executor listeners, Executor callbacks, Runnable onTagQuery) {
+  private SwarmViews views(Executor listeners, Executor callbacks, Runnable onTagQuery) {
     PendingCalls calls =
         new PendingCalls(() -> new SwarmException(node.name() + " is closed"), callbacks);
     return new SwarmViews(

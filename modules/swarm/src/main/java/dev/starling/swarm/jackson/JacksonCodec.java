@@ -121,24 +121,24 @@ public final class JacksonCodec<T> implements Codec<T> {
   private static JsonNode toNode(Value value) {
     return switch (value) {
       case Value.Dictionary map -> {
-ObjectNode object = NODES.objectNode();
-      map.entries().forEach((key, each) -> object.set(key.as(String.class), toNode(each)));
-      yield object;
-}
-      case Value.Sequence _, Value.Tuple _ -> {
-ArrayNode array = NODES.arrayNode();
-      value.asList(Value.class).forEach(element -> array.add(toNode(element)));
-      yield array;
-}
-      case Value.Int integer -> {
-int bits = integer.value().bitLength();
-      if (bits < Integer.SIZE) {
-        yield NODES.numberNode(integer.value().intValue());
+        ObjectNode object = NODES.objectNode();
+        map.entries().forEach((key, each) -> object.set(key.as(String.class), toNode(each)));
+        yield object;
       }
-      yield bits < Long.SIZE
-          ? NODES.numberNode(integer.value().longValue())
-          : NODES.numberNode(integer.value());
-}
+      case Value.Sequence _, Value.Tuple _ -> {
+        ArrayNode array = NODES.arrayNode();
+        value.asList(Value.class).forEach(element -> array.add(toNode(element)));
+        yield array;
+      }
+      case Value.Int integer -> {
+        int bits = integer.value().bitLength();
+        if (bits < Integer.SIZE) {
+          yield NODES.numberNode(integer.value().intValue());
+        }
+        yield bits < Long.SIZE
+            ? NODES.numberNode(integer.value().longValue())
+            : NODES.numberNode(integer.value());
+      }
       case Value.Real real -> NODES.numberNode(real.value());
       case Value.Bool bool -> NODES.booleanNode(bool.value());
       case Value.Bytes bytes -> NODES.binaryNode(bytes.toByteArray());

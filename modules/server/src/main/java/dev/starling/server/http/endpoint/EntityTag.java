@@ -40,12 +40,13 @@ final class EntityTag {
       case Value.Bool bool -> writeText('a', Boolean.toString(bool.value()), out);
       case Value.Symbol atom -> writeText('a', atom.name(), out);
       case Value.Int integer -> writeText('i', integer.value().toString(), out);
-      case Value.Real real -> writeText('f', HexFormat.of().toHexDigits(Double.doubleToLongBits(real.value())), out);
+      case Value.Real real ->
+          writeText('f', HexFormat.of().toHexDigits(Double.doubleToLongBits(real.value())), out);
       case Value.Text text -> writeText('s', text.value(), out);
       case Value.Bytes bytes -> {
-writeHead('b', bytes.length(), out);
-      out.writeBytes(bytes.toByteArray());
-}
+        writeHead('b', bytes.length(), out);
+        out.writeBytes(bytes.toByteArray());
+      }
       case Value.Sequence list -> writeElements('l', list.elements(), out);
       case Value.Tuple tuple -> writeElements('t', tuple.elements(), out);
       case Value.Dictionary map -> writeMap(map, out);

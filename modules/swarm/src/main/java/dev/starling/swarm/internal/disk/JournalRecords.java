@@ -93,7 +93,8 @@ public final class JournalRecords {
       case StateJournal.Voted promised -> promise(promised.vote());
       case StateJournal.Locks locks -> locks(locks.changes());
       case StateJournal.HomeChanged changed -> MoveRecords.encode(changed.home());
-      case StateJournal.Superseded _, StateJournal.LeftBehind _ -> throw new IllegalArgumentException("superseded state is not part of the journal");
+      case StateJournal.Superseded _, StateJournal.LeftBehind _ ->
+          throw new IllegalArgumentException("superseded state is not part of the journal");
       case StateJournal.Changes changes -> encodeChanges(changes.deltas());
     };
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * completion stages.
  *
  * <p>All tasks share one {@link TaskPool}. If the user provides an executor, its threads submit the
- * tasks to that. The event loop never does, because {@link Executor#execute} may block, run the task
- * itself, or reject it.
+ * tasks to that. The event loop never does, because {@link Executor#execute} may block, run the
+ * task itself, or reject it.
  *
  * <p>Every task runs: a listener whose task is lost would never be called again.
  */

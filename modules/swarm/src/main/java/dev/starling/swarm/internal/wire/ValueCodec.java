@@ -113,25 +113,28 @@ public final class ValueCodec {
       case Value.Bool bool -> Atom.of(bool.value());
       case Value.Int integer -> IntegerTerm.of(integer.value());
       case Value.Real real -> FloatTerm.of(real.value());
-      case Value.Text text -> form == Form.EXACT ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
+      case Value.Text text ->
+          form == Form.EXACT ? BinaryTerm.utf8(text.value()) : checkedUtf8(text.value());
       case Value.Bytes bytes -> {
-BinaryTerm binary = BinaryTerm.wrap(bytes.toByteArray());
-      yield form == Form.EXACT ? TupleTerm.of(BYTES, binary) : binary;
-}
+        BinaryTerm binary = BinaryTerm.wrap(bytes.toByteArray());
+        yield form == Form.EXACT ? TupleTerm.of(BYTES, binary) : binary;
+      }
       case Value.Symbol symbol -> Atom.of(symbol.name());
       case Value.Sequence sequence -> new ListTerm(toTerms(sequence.elements(), form));
       case Value.Tuple tuple -> {
-Term restored = form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == Form.MESSAGE);
-      if (restored != null) {
-        yield restored;
+        Term restored =
+            form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == Form.MESSAGE);
+        if (restored != null) {
+          yield restored;
+        }
+        List<Term> elements = toTerms(tuple.elements(), form);
+        if (form == Form.EXACT && !elements.isEmpty() && isMark(elements.get(0))) {
+          elements.add(0, TUPLE);
+        }
+        yield new TupleTerm(elements);
       }
-      List<Term> elements = toTerms(tuple.elements(), form);
-      if (form == Form.EXACT && !elements.isEmpty() && isMark(elements.get(0))) {
-        elements.add(0, TUPLE);
-      }
-      yield new TupleTerm(elements);
-}
-      case Value.Dictionary map -> form == Form.EXACT ? toExactMap(map.entries()) : toMap(map.entries(), form);
+      case Value.Dictionary map ->
+          form == Form.EXACT ? toExactMap(map.entries()) : toMap(map.entries(), form);
     };
   }
 
@@ -214,19 +217,28 @@ Term restored = form == Form.EXACT ? null : OpaqueTerms.restore(tuple, form == F
       case FloatTerm real -> new Value.Real(real.value());
       case BinaryTerm binary -> fromBinary(binary, form);
       case ListTerm list -> new Value.Sequence(fromTerms(list.elements(), form));
-      case TupleTerm tuple -> form == Form.MESSAGE && OpaqueTerms.looksWrapped(tuple)
-          ? OpaqueTerms.wrap(tuple)
-          : fromTuple(tuple, form);
+      case TupleTerm tuple ->
+          form == Form.MESSAGE && OpaqueTerms.looksWrapped(tuple)
+              ? OpaqueTerms.wrap(tuple)
+              : fromTuple(tuple, form);
       case MapTerm map -> {
-List<Value> keys = new ArrayList<>(map.size());
-      List<Value> values = new ArrayList<>(map.size());
-      for (int i = 0; i < map.size(); i++) {
-        keys.add(fromTerm(map.keyAt(i), form));
-        values.add(fromTerm(map.valueAt(i), form));
+        List<Value> keys = new ArrayList<>(map.size());
+        List<Value> values = new ArrayList<>(map.size());
+        for (int i = 0; i < map.size(); i++) {
+          keys.add(fromTerm(map.keyAt(i), form));
+          values.add(fromTerm(map.valueAt(i), form));
+        }
+        yield Value.map(keys, values);
       }
-      yield Value.map(keys, values);
-}
-      case BitString _, ExportFun _, ImproperList _, NativeRecord _, OpaqueFun _, Pid _, PortId _, Reference _ -> fromOpaque(term, form);
+      case BitString _,
+          ExportFun _,
+          ImproperList _,
+          NativeRecord _,
+          OpaqueFun _,
+          Pid _,
+          PortId _,
+          Reference _ ->
+          fromOpaque(term, form);
     };
   }
 

@@ -94,7 +94,8 @@ class ListenerExecutorTest {
         });
       }
       Await.until("all callbacks wait", () -> threads.size() == callbacks);
-      assertEquals(TaskPool.PLATFORM_THREADS, threads.stream().filter(it -> !it.isVirtual()).count());
+      assertEquals(
+          TaskPool.PLATFORM_THREADS, threads.stream().filter(it -> !it.isVirtual()).count());
 
       CompletableFuture<Boolean> stage = new OffloadedFuture<>(executor);
       var _ = stage.thenAccept(own::complete);
