@@ -130,8 +130,9 @@ final class CoordinationLayer {
             data.overlay,
             network.peers,
             config.health().forgetAfter(),
+            start.problems(),
             network.output);
-    locks.follow(atomics::mayLead, atomics::leasedWrites);
+    locks.follow(atomics::leasedWrites);
     locks.watch(data.overlay.stamped().ownedEntries()::handleLockChanged);
   }
 

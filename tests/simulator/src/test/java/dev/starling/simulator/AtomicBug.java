@@ -41,7 +41,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       Trouble.BACKLOG,
       "no order explains",
       withoutSurveyOfCalls(),
-      leader("AtomicServer", "promises.advance(now) && surveys.isComplete(opening)", "true")),
+      leader("AtomicServer", "!promises.advance(now) || !surveys.isComplete(opening)", "false")),
 
   NOTHING_IS_ADOPTED(
       A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ,
@@ -95,8 +95,8 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       NOTHING_IS_APPLIED_BEFORE_THE_HEAD_IS_CONFIRMED,
       leader(
           "Ballot",
-          "writeHead(now, adoption.last, false,",
-          "adoption.apply(now, parts.proposed()); writeHead(now, adoption.last, false,")),
+          "writeHead(now);",
+          "adoption.apply(now, parts.proposed()); writeHead(now);")),
 
   PROPOSES_BEFORE_THE_ADOPTED_ARE_SAFE(
       ADOPTED_DELTAS_REACH_A_MAJORITY_BEFORE_THE_NEXT_PROPOSAL,

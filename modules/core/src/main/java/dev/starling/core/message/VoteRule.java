@@ -8,7 +8,6 @@ public enum VoteRule {
   JUST_STARTED("it has just started, and an earlier vote of it may still count"),
   TERM_USED("it has voted in that term"),
   LATER_TERM("it has voted in a later term"),
-  OLDER_RELEASE("the candidate runs the last release, which could lose atomic calls of this one"),
   NOT_HEARD("the candidate does not answer its pings"),
   COMMANDER_KNOWN("it still knows a commander"),
   LEASE_RUNNING("its vote for another node still counts"),

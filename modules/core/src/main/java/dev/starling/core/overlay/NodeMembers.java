@@ -11,9 +11,11 @@ import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives what the overlay of a node knows about members from the views of that node. */
@@ -43,11 +45,18 @@ public final class NodeMembers implements OverlayMembers {
   @Override
   public boolean areMembersComplete(Now now) {
     // A leaf does not learn of members that were down when it started.
-    return !isLeaf()
-        && peers.twinRefusal() == null
-        && members.mayBeUnrestricted(now).stream()
-            .allMatch(
-                member -> !isReplica(member) || peers.supports(member.node(), Feature.OVERLAY));
+    return !isLeaf() && peers.twinRefusal() == null && absent(now).findAny().isEmpty();
+  }
+
+  @Override
+  public List<String> absentMembers(Now now) {
+    return absent(now).toList();
+  }
+
+  private Stream<String> absent(Now now) {
+    return members.mayBeUnrestricted(now).stream()
+        .filter(member -> isReplica(member) && !peers.supports(member.node(), Feature.OVERLAY))
+        .map(NodeHealth::node);
   }
 
   @Override

@@ -70,6 +70,7 @@ public enum ProblemCause {
       Kind.STATE,
       "writes-not-handed-over",
       "Check whether this node was paused, its disk, and its links to the voters"),
+  OLD_LEADER_AWAITED(Kind.STATE, "old-leader-awaited"),
   GRANT_WAITS_FOR_DATA(Kind.STATE, "grant-waits-for-data"),
   VOTERS_WAIT_FOR_DATA(
       Kind.STATE,

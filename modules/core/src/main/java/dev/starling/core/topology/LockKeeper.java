@@ -12,11 +12,6 @@ public interface LockKeeper {
     return true;
   }
 
-  /** Returns false for a node of protocol 2 that would lose atomic calls as the commander. */
-  default boolean mayLead(Now now, String node) {
-    return true;
-  }
-
   /** Returns what makes the shared data outlast the voters. */
   default SeatGuard seatGuard() {
     return SeatGuard.NONE;

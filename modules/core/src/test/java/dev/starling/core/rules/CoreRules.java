@@ -59,7 +59,6 @@ final class CoreRules {
           "dev.starling.core.lock",
           "dev.starling.core.atomic.client",
           "dev.starling.core.atomic.leader",
-          "dev.starling.core.atomic.upgrade",
           "dev.starling.core.atomic",
           "dev.starling.core.label",
           "dev.starling.core.register",

@@ -25,10 +25,7 @@ public final class KeyHistory {
   /** What a call that writes nothing leaves. */
   public static final int SAME = -1;
 
-  /**
-   * Reads as absent. Unlike a removal, expiry does not keep a late write of protocol 2 from
-   * counting.
-   */
+  /** Reads as absent. */
   private static final int EXPIRED = -2;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -89,19 +86,13 @@ public final class KeyHistory {
 
   private final LongSupplier millis;
   private final long leastLifeMillis;
-  private final boolean hasLateWrites;
   private final List<Call> calls = new ArrayList<>();
   private final Map<Integer, Call> writers = new HashMap<>();
   private final Set<Call> shown = new LinkedHashSet<>();
   private long ticks;
 
-  /**
-   * Creates the history of a key whose values live for at least that long.
-   *
-   * @param hasLateWrites whether a leader of protocol 2 can leave a write that outlives an expiry
-   */
-  public KeyHistory(LongSupplier millis, long leastLifeMillis, boolean hasLateWrites) {
-    this.hasLateWrites = hasLateWrites;
+  /** Creates the history of a key whose values live for at least that long. */
+  public KeyHistory(LongSupplier millis, long leastLifeMillis) {
     this.millis = millis;
     this.leastLifeMillis = leastLifeMillis;
   }
@@ -179,8 +170,7 @@ public final class KeyHistory {
               && leastLifeMillis != NEVER
               && call.endedMillis - writers.get(value).beganMillis >= leastLifeMillis;
       for (int met : mayExpire ? List.of(EXPIRED, value) : List.of(value)) {
-        if (call.needs.test(Math.max(ABSENT, met))
-            || (hasLateWrites && unknown && met == EXPIRED && call.leaves > 0)) {
+        if (call.needs.test(Math.max(ABSENT, met))) {
           (unknown ? (Consumer<State>) next::addFirst : (Consumer<State>) next::addLast)
               .accept(after(state, i, met));
         }

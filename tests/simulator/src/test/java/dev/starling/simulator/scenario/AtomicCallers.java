@@ -45,15 +45,14 @@ final class AtomicCallers {
   private int numbers;
   private int open;
 
-  AtomicCallers(
-      VirtualSwarm swarm, SplittableRandom random, boolean rightClocks, boolean upgrades) {
+  AtomicCallers(VirtualSwarm swarm, SplittableRandom random, boolean rightClocks) {
     this.swarm = swarm;
     this.random = random;
     long life = rightClocks ? TTL.toMillis() - 10 : 0;
     for (int key = 0; key < KEYS; key++) {
       histories.add(
           new KeyHistory(
-              () -> swarm.elapsed().toMillis(), key == EXPIRING ? life : Long.MAX_VALUE, upgrades));
+              () -> swarm.elapsed().toMillis(), key == EXPIRING ? life : Long.MAX_VALUE));
     }
   }
 

@@ -11,7 +11,6 @@ import dev.starling.core.overlay.store.Head;
 import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
-import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It is open. Its first proposal is empty, and tells holders that the past is settled.
  * </ol>
  */
-public final class Ballot implements Engine {
+final class Ballot {
   /** The proposals that wait for a majority take at most this, or a part of the reserve. */
   private static final long MAX_UNAPPLIED_BYTES = 8 << 20;
 
@@ -46,42 +45,20 @@ public final class Ballot implements Engine {
    */
   static final int MAX_SILENT_RECEIPTS = 1_024;
 
-  /** What a ballot does for the leaders of protocol 2, which adopt no proposals. */
-  public interface OlderLeaders {
-    /** Returns the highest epoch of their terms. */
-    long epoch(Now now);
-
-    /** Returns a timestamp above those of their writes. */
-    long reservation();
-
-    /** Returns their changes that a majority must have before a ballot builds on them. */
-    VersionVector changes();
-
-    /** Returns the entries that show them a ballot as a closed term. */
-    List<Item> entriesFor(long ballot, long stamp);
-
-    /** Returns whether one of them may follow, so that no proposal may be left. */
-    boolean mayFollow(Now now);
-  }
-
   private enum Phase {
     ADOPTING,
     /** It has decided nothing yet. */
     SETTLED,
     OPEN,
-    /** Its last batches wait. */
-    DRAINING,
-    CLOSING,
-    CLOSED,
     OUTDATED
   }
 
   private final Replica writer;
   private final Replica process;
-  private final Parts parts;
+  private final BallotParts parts;
   private final StampedWrites store;
   private final Mandate mandate;
-  private final OlderLeaders older;
+  private final StoredTerms terms;
   private final Adoption adoption;
   private final Unapplied unapplied;
   private final Pipeline pipeline;
@@ -98,22 +75,22 @@ public final class Ballot implements Engine {
    *
    * @param least above the ballots that this process has begun, whose heads may not be stored
    */
-  public Ballot(Now now, Parts parts, long least, OlderLeaders older) {
+  Ballot(Now now, BallotParts parts, long least, StoredTerms terms) {
     this.parts = parts;
     this.store = parts.store();
     this.mandate = parts.mandate();
-    this.older = older;
+    this.terms = terms;
     this.process = store.self();
     this.before = store.staged().vector().get(process);
     this.dropNanos = now.nanos();
     Head head = store.atomicEntries().head(now);
-    long epoch = older.epoch(now);
+    long epoch = terms.highestEpoch(now);
     long highest = Math.max(Math.max(head == null ? 0 : head.ballot(), epoch), latestOfThisNode());
     long ballot = Math.max(Math.max(highest + 1, least), parts.term() * Head.BALLOTS_OF_A_TERM);
     this.writer = LeaderWriters.of(process.node(), ballot);
-    // After a rollback, an older leader may have changed the keys of the proposals that were left.
+    // After a rollback, a leader of 0.11 may have changed the keys of the proposals that were left.
     this.adoption = new Adoption(store, head != null && epoch <= head.ballot() ? head : null);
-    long stamp = Math.max(adoption.stamp, older.reservation());
+    long stamp = Math.max(adoption.stamp, terms.stamp());
     this.unapplied = new Unapplied(writer, stamp, parts);
     this.pipeline = new Pipeline(parts, unapplied);
     this.keys = new KeyWriter(ballot, parts, unapplied, pipeline, written -> written == epoch);
@@ -122,17 +99,17 @@ public final class Ballot implements Engine {
       phase = Phase.OUTDATED;
       mandate.outbid(Head.termOf(ballot));
     } else {
-      writeHead(now, adoption.last, false, adoption.needs.join(older.changes()), this::adopt);
+      writeHead(now);
     }
   }
 
   /** Returns whether proposals wait for a ballot, or holders for its first delta. */
-  public static boolean isNeeded(Now now, AtomicEntries entries, Mandate mandate) {
+  static boolean isNeeded(Now now, AtomicEntries entries, Mandate mandate) {
     Head head = entries.head(now);
     return head != null && !head.closed() && (mandate.knowsOfVoters() || entries.hasProposals());
   }
 
-  public long number() {
+  long number() {
     return writer.incarnation();
   }
 
@@ -145,13 +122,12 @@ public final class Ballot implements Engine {
         .orElse(0);
   }
 
-  private void writeHead(
-      Now now, @Nullable Dot last, boolean closed, VersionVector needs, Consumer<Now> then) {
-    List<Item> items = new ArrayList<>(older.entriesFor(number(), unapplied.stamp() + 1));
-    Value.Dictionary head = new Head(writer, last, closed).toStored();
-    items.add(new Item(AtomicEntries.HEAD, unapplied.stamp() + 1, head, 0, null));
-    store.stageTogether(now, items);
-    parts.batches().announce(now, needs, ifConfirmed(then));
+  private void writeHead(Now now) {
+    Value.Dictionary head = new Head(writer, adoption.last, false).toStored();
+    store.stageTogether(
+        now, List.of(new Item(AtomicEntries.HEAD, unapplied.stamp() + 1, head, 0, null)));
+    VersionVector needs = adoption.needs.join(terms.changes(parts.copies().vector()));
+    parts.batches().announce(now, needs, ifConfirmed(this::adopt));
   }
 
   private Batches.Waiter ifConfirmed(Consumer<Now> then) {
@@ -180,27 +156,24 @@ public final class Ballot implements Engine {
     }
   }
 
-  @Override
-  public State advance(Now now) {
+  /** Does what is due before any decision of this input. */
+  void advance(Now now) {
     if (phase != Phase.OUTDATED && isOutdated(now)) {
       phase = Phase.OUTDATED;
-    }
-    if ((phase == Phase.SETTLED || phase == Phase.OPEN) && older.mayFollow(now)) {
-      phase = Phase.DRAINING;
-      keys.commit(now);
     }
     if (phase == Phase.SETTLED) {
       phase = Phase.OPEN;
       keys.commit(now, true, () -> {});
-    } else if (phase == Phase.DRAINING && !parts.batches().hasUnconfirmed()) {
-      close(now);
     }
-    return switch (phase) {
-      case ADOPTING, SETTLED, DRAINING, CLOSING -> State.WAITING;
-      case OPEN -> State.OPEN;
-      case CLOSED -> State.ENDED;
-      case OUTDATED -> State.OUTDATED;
-    };
+  }
+
+  boolean isOpen() {
+    return phase == Phase.OPEN;
+  }
+
+  /** Returns whether others may have written, or its own writes may not count. */
+  boolean hasEnded() {
+    return phase == Phase.OUTDATED;
   }
 
   /** Without voters, two leaders can hear of each other for long. Neither stops for the other. */
@@ -211,47 +184,32 @@ public final class Ballot implements Engine {
             || (phase != Phase.ADOPTING && (head == null || !head.writer().equals(writer)));
     return (isReplaced && mandate.hasVoters())
         || pipeline.hasFailed()
+        || !terms.areOver()
         || !process.equals(store.self())
         || latestOfThisNode() > number();
   }
 
-  /** The older leader's survey must find each applied delta, so these go first. */
-  private void close(Now now) {
-    phase = Phase.CLOSING;
-    Dot last = pipeline.last() == null ? adoption.last : pipeline.last();
-    Consumer<Now> closed = then -> phase = Phase.CLOSED;
-    Consumer<Now> secured =
-        then -> {
-          if (isOutdated(then)) {
-            phase = Phase.OUTDATED;
-          } else {
-            writeHead(then, last, true, VersionVector.EMPTY, closed);
-          }
-        };
-    parts.batches().secure(now, pipeline.applied(), ifConfirmed(secured));
-  }
-
-  @Override
-  public boolean mayDecide(Now now, List<Step> steps) {
+  /** Returns false if these steps must wait. */
+  boolean mayDecide(Now now, List<Step> steps) {
     long mostBytes = Math.min(MAX_UNAPPLIED_BYTES, parts.proposed().reserveBytes() / 4);
     return unapplied.bytes() <= mostBytes
         && !pipeline.isFull()
         && (parts.leased().mayCheck() || steps.stream().allMatch(it -> it.leases().isEmpty()));
   }
 
-  @Override
-  public void decide(Now now, Caller caller, Step write) {
+  /** Decides a write that has no answer yet. */
+  void decide(Now now, Caller caller, Step write) {
     assert phase == Phase.OPEN : "only an open ballot decides";
     keys.decide(now, caller, write);
   }
 
-  @Override
-  public void removeReceipts(Now now, OverlayKey key) {
+  /** Removes the receipts of a process that has no open writes. */
+  void removeReceipts(Now now, OverlayKey key) {
     keys.removeReceipts(now, key);
   }
 
-  @Override
-  public void limitReceipts(Now now, Collection<OverlayKey> ofSilent) {
+  /** Bounds the receipts of the processes that have long been silent. */
+  void limitReceipts(Now now, Collection<OverlayKey> ofSilent) {
     ofSilent.stream()
         .map(store::shown)
         .filter(Objects::nonNull)
@@ -260,8 +218,8 @@ public final class Ballot implements Engine {
         .forEach(write -> keys.removeReceipts(now, write.key()));
   }
 
-  @Override
-  public void commit(Now now) {
+  /** Ends the batch of this input. */
+  void commit(Now now) {
     assert phase == Phase.OPEN : "only an open ballot proposes";
     keys.sweep(now);
     keys.commitIfDue(now);
@@ -289,16 +247,16 @@ public final class Ballot implements Engine {
     return entry.dot().replica().equals(process) && entry.dot().counter() > before;
   }
 
-  @Override
-  public Value.@Nullable Dictionary valueOf(Now now, OverlayKey key) {
+  /** Returns the value of a key after all writes that were committed. */
+  Value.@Nullable Dictionary valueOf(Now now, OverlayKey key) {
     if (unapplied.isFresh(key)) {
       keys.commit(now); // A function runs only once, so its value must outlast a handover.
     }
     return Turns.valueOf(unapplied.find(now, key).present());
   }
 
-  @Override
-  public void stop(Now now) {
+  /** Decides no more. Its batches can still be confirmed. */
+  void stop(Now now) {
     phase = Phase.OUTDATED;
     keys.drop(now);
   }

@@ -23,7 +23,7 @@ final class Orphans {
 
   private record Check(long dueNanos, String lock) {}
 
-  private final Engine.Parts parts;
+  private final BallotParts parts;
   private final OwnedEntries owned;
   private final Map<String, Check> checks = new HashMap<>();
 
@@ -37,7 +37,7 @@ final class Orphans {
   /** The ended leases, each with the last key that was returned. They take turns. */
   private final SequencedMap<Owner, @Nullable OverlayKey> ended = new LinkedHashMap<>();
 
-  Orphans(Engine.Parts parts) {
+  Orphans(BallotParts parts) {
     this.parts = parts;
     this.owned = parts.store().ownedEntries();
     owned.uncheckAll();

@@ -52,14 +52,14 @@ final class Pipeline {
     }
   }
 
-  private final Engine.Parts parts;
+  private final BallotParts parts;
   private final Unapplied unapplied;
   private final Deque<Batch> waiting = new ArrayDeque<>();
   private @Nullable Dot last;
   private boolean failed;
   private long addedNanos;
 
-  Pipeline(Engine.Parts parts, Unapplied unapplied) {
+  Pipeline(BallotParts parts, Unapplied unapplied) {
     this.parts = parts;
     this.unapplied = unapplied;
   }
@@ -77,12 +77,7 @@ final class Pipeline {
     return waiting.isEmpty() ? 0 : addedNanos + GATHER_NANOS - now.nanos();
   }
 
-  /** Returns the last change that was applied; null if none was. */
-  @Nullable Dot last() {
-    return last;
-  }
-
-  VersionVector applied() {
+  private VersionVector applied() {
     return Batches.vectorOf(last);
   }
 

@@ -81,7 +81,7 @@ final class Unapplied {
   private long stamp;
 
   /** Begins without changes. All timestamps will be above the given one. */
-  Unapplied(Replica writer, long stamp, Engine.Parts parts) {
+  Unapplied(Replica writer, long stamp, BallotParts parts) {
     this.writer = writer;
     this.stamp = stamp;
     this.store = parts.store();

@@ -4,6 +4,7 @@ import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.Now;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ public interface OverlayMembers {
    */
   default boolean areMembersComplete(Now now) {
     return false;
+  }
+
+  /** Returns the listed members that may have shared state, and are not connected. */
+  default List<String> absentMembers(Now now) {
+    return List.of();
   }
 
   /** Returns whether a Starling member is down. */

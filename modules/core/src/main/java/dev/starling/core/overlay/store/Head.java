@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param writer that of the ballot. All its proposals count
  * @param adopted the last change of an earlier ballot that counts; null if there is none. The
  *     ballots before that one are applied on a majority, so no head needs to list them
- * @param closed whether no proposal counts, so that a leader of protocol 2 may follow. A majority
- *     has then applied all up to {@code adopted}
+ * @param closed whether no proposal counts, and a majority has applied all up to {@code adopted}.
+ *     Only release 0.12 writes such a head
  */
 public record Head(Replica writer, @Nullable Dot adopted, boolean closed) {
   /** A ballot is the term of the election times this, plus a number. */

@@ -115,7 +115,7 @@ class AtomicCodecTest {
             attempt(AtomicEntries.HEAD, ONE),
             attempt(new OverlayKey(OverlayKind.ANNOTATION, "note"), ONE),
             attempt(new SharedKey(SharedKind.COUNTER, "m", "k").toOverlayKey(), ONE),
-            attempt(AtomicEntries.markerOf(KEY), ONE),
+            attempt(AtomicEntries.HEAD, ONE),
             attempt(new SharedKey(SharedKind.MAP, "a\nb", "k").toOverlayKey(), ONE),
             attempt(new OverlayKey(OverlayKind.ANNOTATION, KEY.id() + "k".repeat(188)), ONE),
             attempt(KEY, Value.map(Map.of("other", Value.of(1)))),
