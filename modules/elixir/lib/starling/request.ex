@@ -263,14 +263,8 @@ defmodule Starling.Request do
     deadline = Wire.now() + duration_ms + @margin_ms
 
     case name(request) in @guarded and Lease.of_caller() do
-      %{node: ^node, id: lease} ->
-        # A node of protocol 2 guards no children.
-        with {:error, {:unknown_request, _}} <-
-               exchange(route, {:guarded, lease, request}, deadline),
-             do: exchange(route, request, deadline)
-
-      _ ->
-        exchange(route, request, deadline)
+      %{node: ^node, id: lease} -> exchange(route, {:guarded, lease, request}, deadline)
+      _ -> exchange(route, request, deadline)
     end
   end
 

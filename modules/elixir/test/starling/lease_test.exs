@@ -73,12 +73,6 @@ defmodule Starling.LeaseTest do
     refute_received {:asked, ^b, {:ack, _, _, _}}
   end
 
-  test "a node that knows no guarded writes gets a plain one", %{name: name, a: a} do
-    Fake.answer(a, :guarded, :unknown)
-    assert run(start_shard(name), fn -> put(name, "k") end) == :ok
-    assert_received {:asked, ^a, {:ack, _, _, {:put, _, "k", 1}}}
-  end
-
   test "a descendant that outlives a lost lease stays guarded", %{name: name, a: a} = context do
     %{lease: lease} = context
     job = start_shard(name)

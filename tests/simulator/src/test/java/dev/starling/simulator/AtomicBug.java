@@ -94,9 +94,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   APPLIES_BEFORE_THE_HEAD(
       NOTHING_IS_APPLIED_BEFORE_THE_HEAD_IS_CONFIRMED,
       leader(
-          "Ballot",
-          "writeHead(now);",
-          "adoption.apply(now, parts.proposed()); writeHead(now);")),
+          "Ballot", "writeHead(now);", "adoption.apply(now, parts.proposed()); writeHead(now);")),
 
   PROPOSES_BEFORE_THE_ADOPTED_ARE_SAFE(
       ADOPTED_DELTAS_REACH_A_MAJORITY_BEFORE_THE_NEXT_PROPOSAL,

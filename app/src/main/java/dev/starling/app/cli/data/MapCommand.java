@@ -95,15 +95,13 @@ public final class MapCommand extends CommandGroup {
 
     /** The column of owners begins with the first page that has one. */
     private int printRows(ApiClient.Response page) {
-      // A node of the last release sends bare values.
-      boolean isBare = page.header("Starling-Warning").contains("\"owners\"");
-      if (!isBare && !hasOwners && page.body().valueStream().anyMatch(it -> it.has("owner"))) {
+      if (!hasOwners && page.body().valueStream().anyMatch(it -> it.has("owner"))) {
         hasOwners = true;
         table = new TextTable(ansi(), "KEY", "VALUE", "OWNER");
       }
       page.body()
           .forEachEntry((each, entry) -> {
-            JsonNode value = isBare ? entry : entry.path("value");
+            JsonNode value = entry.path("value");
             JsonNode owner = entry.path("owner");
             table.row(
                 each,

@@ -128,7 +128,7 @@ public final class Workloads {
   /** Each leaf writes its position once a second, and follows all others that it may read. */
   private Costs positions(Consumer<SwarmBuilder> more) {
     swarm.add(A);
-    // With strict(), the last release waits for the data, too.
+    // With strict(), earlier releases wait for the data, too.
     swarm.configure(A, node -> more.accept(node.strict().discovery("epmd", Map.of("hosts", A))));
     swarm.start(A);
     for (int i = 0; i < LEAVES; i++) {

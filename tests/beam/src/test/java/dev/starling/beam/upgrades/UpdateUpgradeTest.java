@@ -163,7 +163,6 @@ class UpdateUpgradeTest {
     assertRefusedUnderA("b");
   }
 
-  /** It answers with result 8. */
   @Test
   void anOlderLeaderThatMayNotWriteRefuses() throws Exception {
     startWithoutWriteForA(true);
