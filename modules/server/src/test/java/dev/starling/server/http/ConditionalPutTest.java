@@ -329,6 +329,7 @@ class ConditionalPutTest {
     assertEquals(204, api.send("DELETE", "/api/v1/locks/job/" + lease).statusCode());
     holder.complete(7);
     assertEquals("409", status(late));
+    Await.until("the update has written", () -> stock(node).get("k").orElse(0) == 7);
     put(409, "k?lease=" + lease, "2", MATCH, "*");
     assertEquals("7", api.get(MAP + "k").body());
   }
