@@ -13,10 +13,21 @@ final class StoredBuilds {
   private StoredBuilds() {}
 
   /**
+   * Returns the folders of the release that has introduced a format, counted from 1, and of the
+   * last one. The long form also takes those between.
+   */
+  static Stream<String> since(int release) throws IOException {
+    var builds = allSince(release).toList();
+    return Boolean.getBoolean("starling.long")
+        ? builds.stream()
+        : Stream.of(builds.getFirst(), builds.getLast()).distinct();
+  }
+
+  /**
    * Returns the folders of a release, counted from 1, and of the later ones. A later release that
    * has changed no format needs no folder.
    */
-  static Stream<String> since(int release) throws IOException {
+  static Stream<String> allSince(int release) throws IOException {
     var builds =
         Files.readAllLines(Path.of("releases.txt")).stream()
             .filter(line -> !line.isBlank())

@@ -55,6 +55,11 @@ class StoredDataTest {
     return since(1);
   }
 
+  /** Several releases have changed their format. */
+  static Stream<String> backups() throws IOException {
+    return StoredBuilds.allSince(1);
+  }
+
   /** The build c20cec6a is older than the first release. */
   static Stream<Arguments> directories() throws IOException {
     return Stream.concat(
@@ -184,7 +189,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("backups")
   void aBackupIsRestoredWhole(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       SwarmServer node = nodes.start("new", settings -> settings);
