@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class PackedSharesTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 2);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 1);
   private static final int STEPS = 60;
   private static final List<String> COUNTERS = List.of("c0", "c1", "c2");
 

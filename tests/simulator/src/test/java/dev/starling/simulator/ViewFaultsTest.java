@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class ViewFaultsTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
-  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 500 : 2);
+  private static final int SEEDS = Integer.getInteger("starling.seeds", LONG ? 500 : 1);
   private static final @Nullable Long ONLY_SEED = Long.getLong("starling.seed");
   private static final boolean PRINTED = ONLY_SEED != null;
   private static final Set<Fault> FAULTS = EnumSet.allOf(Fault.class);

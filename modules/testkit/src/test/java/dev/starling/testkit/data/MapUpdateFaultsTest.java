@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MapUpdateFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 12);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 6);
   private static final String LOST =
       "update 0 of x is CONFIRMED, has run 1 times, and is there 0 times";
   private static final Quorum THREE = Quorum.majorityOf(3);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DurableFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 8);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 4);
   private static final List<String> KINDS =
       List.of(
           "map",

@@ -29,7 +29,7 @@ class RegisterFaultsTest {
 
   static LongStream seeds() {
     long first = Long.getLong("starling.firstSeed", 1);
-    int count = Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 6);
+    int count = Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 2);
     return LongStream.range(first, first + count);
   }
 

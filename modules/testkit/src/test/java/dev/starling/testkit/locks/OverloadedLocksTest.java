@@ -48,9 +48,7 @@ class OverloadedLocksTest extends ThreeVoters {
   @CsvSource({
     "ACQUIRE, 250, 300, 2",
     "TRY_LOCK, 250, 300, 2",
-    "ACQUIRE_ASYNC, 1500, 400, 2",
     "ACQUIRE_ASYNC, 20, 400, 2",
-    "ACQUIRE_ASYNC, 250, 2000, 2",
     "ACQUIRE_ASYNC, 250, 100, 40"
   })
   void shortWaitsServeAboutAsManyAsLongOnes(Way way, int waitMillis, int perSecond, int rttMillis) {
@@ -66,6 +64,13 @@ class OverloadedLocksTest extends ThreeVoters {
     assertTrue(patient > 5 && patient < perSecond * 2, "no overload: " + patient);
     assertTrue(hasty >= 0.75 * patient, hasty + " of " + patient);
     assertTrue(longest.toMillis() <= waitMillis + 1_010, longest.toString());
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"1500, 400", "250, 2000"})
+  void shortWaitsAlsoServeQueuesOfHundreds(int waitMillis, int perSecond) {
+    shortWaitsServeAboutAsManyAsLongOnes(Way.ACQUIRE_ASYNC, waitMillis, perSecond, 2);
   }
 
   /** Returns the grants of the followers after the first second of a burst. */

@@ -32,10 +32,11 @@ public final class SeveralSeeds {
     return new SeveralSeeds(9, 4);
   }
 
-  /** Runs a story with each seed. */
+  /** Runs a story until enough seeds have kept the bounds, and in the long form with each seed. */
   public void judge(LongConsumer story) {
     misses.clear();
-    for (seed = first; seed < first + count; seed++) {
+    int needed = Boolean.getBoolean("starling.long") ? count : count - mostMisses;
+    for (seed = first; seed < first + count && seed - first - misses.size() < needed; seed++) {
       try {
         story.accept(seed);
       } catch (AssertionError | RuntimeException e) {

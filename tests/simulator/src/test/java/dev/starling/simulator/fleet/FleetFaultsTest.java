@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class FleetFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 6);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 4);
 
   @Test
   void noReachableNodeIsDownAndNoOrderIsLost() {

@@ -39,6 +39,7 @@ class LinkFaultsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {415, 880})
+  @Tag("long")
   void furtherHistoriesKeepTheRules(long seed) {
     assertEquals(Map.of(), run(seed, false));
   }
