@@ -27,7 +27,7 @@ plan_jobs() {
     sort -rn | awk "${@:2}" -f scripts/plan-jobs.awk | sort -rn | sed 's/^[^ ]* //'
 }
 
-# queue_tests FILES TIMES OPTIONS: the files are those of test classes, and the options those of scripts/run-tests.sh.
+# queue_tests FILES TIMES OPTIONS [OPTIONS_OF_SIMULATIONS]: the files are those of test classes, and the options those of scripts/run-tests.sh.
 # The simulations of a module share one JVM, which has compiled their code.
 queue_tests() {
   local file computing='' others=''
@@ -36,8 +36,8 @@ queue_tests() {
   done < <(grep . <<<"$1")
   # A simulation can get no processor time for many minutes.
   printf %s "$computing" |
-    plan_jobs "$2" -v "options=$3 -Djunit.jupiter.execution.timeout.default=1h" -v size=100000 -v kind=-computing >>$queues/computing
-  printf %s "$others" | plan_jobs "$2" -v "options=$3" -v pages=1 >>$queues/real-time
+    plan_jobs "$2" -v "options=$3 ${4:-} -Djunit.jupiter.execution.timeout.default=1h" -v size=100000 -v kind=-computing >>$queues/computing
+  printf %s "$others" | plan_jobs "$2" -v "options=$3" >>$queues/real-time
 }
 
 # run_queue NAME AT_ONCE PREFIX...

@@ -14,6 +14,9 @@ for word in "${@:2}"; do
 done
 [ -z "${REPORTS:-}" ] || options+=("--reports-dir=$REPORTS")
 
+# Idle schedulers of Erlang would spin, which takes a third of the processor time of a test's nodes.
+export ERL_FLAGS="+sbwt none +sbwtdcpu none +sbwtdio none ${ERL_FLAGS:-}"
+
 class_path=$PWD/target/test-classes:$PWD/target/classes
 if on_windows; then class_path="$(cygpath -pm "$class_path");"; else class_path+=:; fi
 

@@ -106,6 +106,7 @@ class BackupCommandTest {
   }
 
   @Test
+  @Tag("smoke")
   void anEmptySwarmReceivesWhatWasSaved() throws Exception {
     Path file = folder.resolve("saved");
     OverlaySnapshot before;

@@ -150,6 +150,7 @@ class CommanderOnlyTest {
   }
 
   @Test
+  @Tag("smoke")
   void theFirstRunWaitsForTheFirstElectionAndRunsOnce() throws Exception {
     String[] settings = {"starling.voters=3", "starling.lease=2s"};
     var a = start("a", new Hourly(), settings);

@@ -59,6 +59,7 @@ class FleetTest {
   }
 
   @Test
+  @Tag("smoke")
   void cancelsTheOrderThatBlocksAVehicle() throws Exception {
     List<Value> handled = new CopyOnWriteArrayList<>();
     try (SwarmServer base = base().start();

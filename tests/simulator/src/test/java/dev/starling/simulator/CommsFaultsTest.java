@@ -37,6 +37,7 @@ class CommsFaultsTest {
   }
 
   @Test
+  @Tag("smoke")
   void messagesFollowTheRulesUnderFaults() {
     Long one = Long.getLong("starling.seed");
     if (one != null) {

@@ -16,6 +16,7 @@ class DeploymentFaultsTest {
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 10_000 : 20);
 
   @Test
+  @Tag("smoke")
   void oneCommanderThroughEveryDeployment() {
     Long one = Long.getLong("starling.seed");
     if (one != null) {

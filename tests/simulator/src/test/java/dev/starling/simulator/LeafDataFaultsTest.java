@@ -22,6 +22,7 @@ class LeafDataFaultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("smoke")
   void replicasConvergeWithoutLoss(long seed) {
     Simulation.Plan plan = OverlayFaultsTest.plan(seed);
     int leaves = plan.nodes() - 1 - (int) (seed % 3);

@@ -48,6 +48,7 @@ class OverlayFaultsTest {
   }
 
   @Test
+  @Tag("smoke")
   void replicasConvergeWithoutLossAfterFaults() throws InterruptedException {
     Long one = Long.getLong("starling.seed");
     if (one != null) {

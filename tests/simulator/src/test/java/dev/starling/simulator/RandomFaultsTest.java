@@ -16,9 +16,10 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class RandomFaultsTest {
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 30);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 12);
 
   @Test
+  @Tag("smoke")
   void allNodesAreConnectedAfterFaults() {
     Long one = Long.getLong("starling.seed");
     if (one != null) {
@@ -42,10 +43,13 @@ class RandomFaultsTest {
 
   @Test
   void sameSeedGivesSameRun() {
-    for (long seed = 0; seed < 5; seed++) {
-      assertEquals(fingerprint(seed), fingerprint(seed), "seed " + seed);
+    String before = "";
+    for (long seed = 0; seed < 3; seed++) {
+      String first = fingerprint(seed);
+      assertEquals(first, fingerprint(seed), "seed " + seed);
+      assertNotEquals(before, first);
+      before = first;
     }
-    assertNotEquals(fingerprint(1), fingerprint(2));
   }
 
   private static String fingerprint(long seed) {

@@ -26,6 +26,7 @@ class SharedFaultsTest {
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 600 : 15);
 
   @Test
+  @Tag("smoke")
   void contentsFollowFromTheOperationsUnderFaults() {
     Long one = Long.getLong("starling.seed");
     if (one != null) {

@@ -19,6 +19,7 @@ class TopologyFaultsTest {
   private static final int WORKERS = 2;
 
   @Test
+  @Tag("smoke")
   void allNodesAgreeOnACommanderAfterFaults() throws InterruptedException {
     Long one = Long.getLong("starling.seed");
     if (one != null) {

@@ -18,6 +18,7 @@ class WatchFaultsTest {
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 10);
 
   @Test
+  @Tag("smoke")
   void eachCopyEndsEqualToItsMap() {
     List<String> failures = new ArrayList<>();
     Map<String, Integer> counts = new TreeMap<>();

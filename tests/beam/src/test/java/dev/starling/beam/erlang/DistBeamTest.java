@@ -74,6 +74,7 @@ class DistBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void erlangNodeConnectsToThePeer() throws Exception {
     try (DistPeer peer = DistPeer.visible("dialed@127.0.0.1", COOKIE, epmd.port())) {
       assertEquals("true", beam.eval("net_kernel:connect_node('dialed@127.0.0.1')"));

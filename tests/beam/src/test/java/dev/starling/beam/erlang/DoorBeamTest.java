@@ -75,6 +75,7 @@ class DoorBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void aLeafHasNoPortAndAnswersItsBase() throws Exception {
     try (Epmd epmd = Epmd.start();
         Swarm base = node(BASE, epmd).start();

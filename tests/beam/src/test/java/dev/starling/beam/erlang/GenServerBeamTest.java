@@ -92,6 +92,7 @@ class GenServerBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void answersCallsFromErlang() {
     assertEquals("{echo,{a,1}}", beam.eval("gen_server:call({echo, 'us@127.0.0.1'}, {a, 1})"));
     assertEquals("{echo,b}", beam.eval("gen_server:call({echo, 'us@127.0.0.1'}, b, infinity)"));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -65,6 +66,7 @@ class GossipBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void exchangesEncryptedHeartbeats() throws Exception {
     beam.eval("Key = crypto:hash(sha256, <<\"s3cret\">>)");
     try (RunningGossip gossip =

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests messages between Starling and Erlang nodes, and over links that break. */
@@ -42,6 +43,7 @@ class MessagesBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void exchangesMessagesWithTheProcessSwarmComms() throws Exception {
     try (Epmd epmd = Epmd.start();
         Swarm a = swarm("a@127.0.0.1", epmd.port());

@@ -159,6 +159,7 @@ class MixPackageBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void theGuideWorks() throws IOException {
     // MixProjectBeamTest runs the files of a project, and the commands.
     List<DocumentedCode> blocks =

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests process groups with a stock {@code pg} and between two Java nodes. */
@@ -55,6 +56,7 @@ class ProcessGroupsBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void membershipIsSharedWhoeverStartsFirst() throws Exception {
     beam.eval("{ok, _} = pg:start_link(), pg:join(orders, self())");
     ProcessGroups groups = a.groups("pg");

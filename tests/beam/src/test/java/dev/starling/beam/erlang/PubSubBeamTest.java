@@ -103,6 +103,7 @@ class PubSubBeamTest {
   }
 
   @Test
+  @Tag("smoke")
   void messagesReachSubscribersOnBothSides() {
     PubSub shop = jvm.beam().pubSub("Shop.PubSub");
     List<Value> orders = new CopyOnWriteArrayList<>();

@@ -25,6 +25,7 @@ class RightsBeamTest {
   private static final String REFUSED = "{error,<<\"not allowed: reader@127.0.0.1 has no right to ";
 
   @Test
+  @Tag("smoke")
   void anErlangNodeCanOnlyDoWhatItHasTheRightTo() throws Exception {
     Rights rights = Rights.NONE.grant("jvm@*", Right.values()).grant("friend@*", Right.values());
     try (Epmd epmd = Epmd.start();

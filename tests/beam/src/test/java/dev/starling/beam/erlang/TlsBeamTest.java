@@ -111,6 +111,7 @@ class TlsBeamTest {
 
   /** Uses several JVM and Erlang nodes with global, pg and gossip. */
   @Test
+  @Tag("smoke")
   void formsASwarmOverTls() throws Exception {
     String a = "a@127.0.0.1";
     String b = "b@127.0.0.1";

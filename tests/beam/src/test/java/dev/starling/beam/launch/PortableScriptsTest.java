@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -318,18 +319,47 @@ class PortableScriptsTest {
   }
 
   @Test
-  void theTestsOfPagesComeFirstAndThenTheLongest() throws IOException {
-    for (String name : List.of("LongTest", "APageTest")) {
-      executable(clone.resolve("app/src/test/java/x/" + name + ".java"), "");
-    }
+  void theLongestTestsComeFirst() throws IOException {
+    executable(clone.resolve("app/src/test/java/x/LongTest.java"), "");
 
     run("TESTS_AT_ONCE=1 'a clone/test'");
 
     assertEquals(
-        List.of("x.APageTest", "x.LongTest", "x.ATest"),
+        List.of("x.LongTest", "x.ATest"),
         junitRuns().stream()
             .map(line -> line.replaceAll(".*--select-class=(\\S+).*", "$1"))
             .toList());
+  }
+
+  @Test
+  void thePlainFormTakesSmokeTestsAndSixSeedsAndLeavesTheFormatToTheFullOne() throws IOException {
+    for (String module : List.of("tests/beam", "tests/simulator")) {
+      executable(clone.resolve(module + "/target/test.classpath"), "library.jar");
+    }
+    executable(clone.resolve("tests/beam/src/test/java/x/SmokeTest.java"), "@Tag(\"smoke\")");
+    executable(clone.resolve("tests/beam/src/test/java/x/OtherTest.java"), "");
+    executable(clone.resolve("tests/simulator/src/test/java/x/FaultsTest.java"), "");
+    for (String name : List.of("bin/erl", "bin/elixir", "a clone/lint/run")) {
+      program(folder.resolve(name), "");
+    }
+
+    run("'a clone/test'");
+
+    assertEquals(
+        List.of(
+            "--include-tag=smoke --select-class=x.SmokeTest",
+            "--include-tag=smoke|!(slow|full) --select-class=x.ATest",
+            "-Dstarling.seeds=6 --include-tag=smoke|!(slow|full) --select-class=x.FaultsTest"),
+        junitRuns().stream()
+            .map(line ->
+                Stream.of(line.split(" "))
+                    .filter(word -> word.matches("-Dstarling.*|--include.*|--select.*"))
+                    .collect(Collectors.joining(" ")))
+            .sorted()
+            .toList());
+    assertFalse(Files.readString(folder.resolve("log.maven")).contains("spotless"));
+    run("'a clone/test' --full");
+    assertTrue(Files.readString(folder.resolve("log.maven")).contains("spotless:check"));
   }
 
   @Test
@@ -364,7 +394,7 @@ class PortableScriptsTest {
     assertTrue(output.endsWith("0 failed\nexit 1\n"), output);
     assertTrue(run("'a clone/test'; echo exit $?").endsWith("exit 0\n"));
     assertEquals(
-        List.of(false, true), junitRuns().stream().map(it -> it.contains("-tag=full")).toList());
+        List.of(false, true), junitRuns().stream().map(it -> it.contains("(slow|full)")).toList());
 
     program(clone.resolve("lint/run"), "");
     for (int status : List.of(0, 1)) {

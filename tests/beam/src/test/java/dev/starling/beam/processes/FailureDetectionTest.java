@@ -27,6 +27,7 @@ class FailureDetectionTest {
   private static final String[] PATIENT = {"--suspect-after", "5m", "--down-after", "10m"};
 
   @Test
+  @Tag("smoke")
   void killedNodeIsDownAtOnceAndHealthyAfterARestart() throws Exception {
     try (Epmd epmd = Epmd.start()) {
       int gossip = Ports.free();

@@ -158,6 +158,7 @@ class OutboxProcessesTest {
   }
 
   @Test
+  @Tag("smoke")
   void anErlangNodeGetsWhatWasStoredBeforeItStarted() throws Exception {
     Epmd epmd = keep(Epmd.start());
     SwarmBuilder settings = baseInThisProcess(epmd).pingInterval(Duration.ofMillis(200));
