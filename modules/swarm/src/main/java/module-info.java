@@ -22,6 +22,10 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.events to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.guard to
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.host to
       dev.starling.bucket4j,
       dev.starling.discovery,

@@ -150,7 +150,12 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
 
     @Override
     protected void doUnlock() {
-      lease.close();
+      try {
+        lease.close();
+      } catch (LockException lost) {
+        // ShedLock unlocks in a finally block, where an exception would hide that of the task.
+        LOG.log(Level.WARNING, String.valueOf(lost.getMessage()));
+      }
     }
 
     /** Throws if no commander answers, which leaves this lock valid, so that it can be unlocked. */
@@ -159,7 +164,7 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
       if (lease.extend(atLeast(longer), atMost(longer))) {
         return Optional.of(new Held(longer, lease));
       }
-      lease.close();
+      doUnlock();
       return Optional.empty();
     }
   }

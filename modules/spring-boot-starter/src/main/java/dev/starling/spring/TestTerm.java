@@ -4,7 +4,7 @@ import dev.starling.core.api.Token;
 import dev.starling.spring.internal.jobs.ThreadTerm;
 import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.swarm.CommanderTerm;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

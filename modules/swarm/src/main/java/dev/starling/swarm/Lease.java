@@ -7,22 +7,34 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A time during which a program holds a {@link NamedLock} without interruption. Any thread can use
- * and close it. Until then it guards the writes of the thread that has {@linkplain
- * NamedLock#acquire waited for it}.
+ * One turn at a {@link NamedLock}: from the grant until you close it, or until it is lost. The node
+ * renews it for you. Any thread can use and close it.
  *
- * <p>A node that {@linkplain Swarm#close leaves} reports its leases without a maximum as lost. It
- * waits a quarter of {@link SwarmBuilder#leaveTimeout} for the program to close its leases, and
- * lets the rest run out. It does not wait for those that the leaving thread has acquired, and frees
- * them unless they have a maximum. Such a lease lasts until the handlers have finished if the
- * program has checked it, watched it or used it in {@code guardedBy}, unless another thread of this
- * node waits for its lock.
+ * {@snippet :
+ * try (Lease lease = swarm.lock("stock").acquire(Duration.ofSeconds(30))) {
+ *   stock.put("bolts", stock.get("bolts").orElse(0) + 1);
+ * } // throws a LockException if the write may be lost
+ * }
  *
- * <p>For a holder that uses {@link #isCurrent} or {@link #onLost}, that quarter begins when the
- * handlers have finished their messages. Any other holder would not notice the request to finish,
- * so its time counts from the beginning of the stop. If a handler waits for a lock that is held on
- * the same node, that holder is asked to finish after 3 s. The node cannot see a handler that waits
- * indirectly, as in a call to another node that needs the lock; its message stays unconfirmed.
+ * <p><b>A lease can be lost</b> while you work: its node is cut off or paused, or it has reached
+ * its {@linkplain NamedLock#atMost maximum}. Another node can then get the lock. Nothing interrupts
+ * you, so let long work check {@link #isCurrent}, and give other systems the {@link #token}.
+ *
+ * <p><b>Your writes to shared data are guarded:</b> after a loss, they fail or give way to those of
+ * later holders. That covers the thread that has waited for the lease, until the lease is closed.
+ * Let other threads write through {@link SharedMap#guardedBy}. If all you do is change shared data,
+ * {@link SharedMap#update} and {@link Swarm#transact} need no lock.
+ *
+ * <p><b>Close it also after a loss.</b> Otherwise the thread's later writes count as late, and can
+ * fail. Once {@link #isCurrent} has returned false, that holds only for the keys that the thread
+ * has used, and for a minute. With a maximum or an {@link #onLost} listener, this minute begins
+ * with the loss.
+ *
+ * <p><b>When its node {@linkplain Swarm#close stops},</b> a lease without a maximum is asked to
+ * finish: {@link #isCurrent} becomes false and the listeners are called, but nobody else gets the
+ * lock yet. You have a quarter of {@link SwarmBuilder#leaveTimeout} to close it. After that, the
+ * entries that it {@linkplain SharedMap#ownedBy owns} are removed, and the lock stays taken until
+ * the lease has run out. The thread that closes the node does not wait for its own leases.
  */
 public interface Lease extends AutoCloseable {
   /** Returns the name of the lock. */
@@ -68,7 +80,7 @@ public interface Lease extends AutoCloseable {
   /**
    * Same as {@link #close} without blocking.
    *
-   * @return never fails
+   * @return fails with the {@link LockException} that {@code close} would throw
    */
   CompletionStage<Void> closeAsync();
 
@@ -91,10 +103,13 @@ public interface Lease extends AutoCloseable {
   CompletionStage<Boolean> handedOver();
 
   /**
-   * Ends this lease, and frees the lock once its minimum holding time has passed. Waits for the
-   * commander as {@link NamedLock#tryAcquire} does, but never throws: without an answer the node
-   * keeps trying, also after an outage. Closing twice has no effect. {@link #handedOver} tells
-   * whether the writes count.
+   * Ends this lease, and frees the lock once its minimum holding time has passed. First waits up to
+   * 30 s for the atomic calls that were made under it, and then for the commander as {@link
+   * NamedLock#tryAcquire} does. Without an answer the node keeps trying, also after an outage.
+   * Closing twice has no effect.
+   *
+   * @throws LockException if writes were made under this lease, and {@link #handedOver} gives
+   *     false. They may or may not count. The lease is closed nevertheless
    */
   @Override
   void close();

@@ -303,6 +303,10 @@ final class EventHubs {
     return listeners(process).tasks;
   }
 
+  PendingCalls writesOf(SimulatedProcess process) {
+    return listeners(process).writes;
+  }
+
   Topics topicsOf(SimulatedProcess process) {
     return listeners(process).topics;
   }

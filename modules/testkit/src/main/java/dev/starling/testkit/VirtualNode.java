@@ -372,6 +372,8 @@ public final class VirtualNode implements Swarm {
         new Shutdown(
             process,
             hubs.tasksOf(process)::end,
+            hubs.tasksOf(process)::runsElsewhere,
+            hubs.writesOf(process)::refuseNew,
             () ->
                 process.isEverythingStored() && hubs.outboxOf(process).awaitStored(Duration.ZERO));
     while (!shutdown.isOver()

@@ -21,22 +21,31 @@ public final class Shutdown {
    * @param endTasks ends the tasks that the process runs as the commander
    */
   public Shutdown(SimulatedProcess process, Runnable endTasks) {
-    this(process, endTasks, () -> true);
+    this(process, endTasks, () -> false, () -> {}, () -> true);
   }
 
-  /** Also waits until what the program has handed over is on disk. */
-  public Shutdown(SimulatedProcess process, Runnable endTasks, BooleanSupplier isStored) {
+  /**
+   * Begins the handover of a process that runs a program.
+   *
+   * @param tasksRun whether tasks still clean up
+   * @param refuseCalls runs after them
+   * @param isStored whether what the program has handed over is on disk
+   */
+  public Shutdown(
+      SimulatedProcess process,
+      Runnable endTasks,
+      BooleanSupplier tasksRun,
+      Runnable refuseCalls,
+      BooleanSupplier isStored) {
     this.process = process;
     this.world = process.world();
     this.startNanos = world.nowNanos();
     Duration timeout = process.leaveTimeout();
     world.log("hand over", process.host);
     process.input(CoreInput.HANDOVER, (core, now) -> core.lifecycle().handleLeaving(now, timeout));
-    when(
-        Lifecycle::mayEndTasks,
-        timeout.toNanos() / 4,
+    Runnable endWrites =
         () -> {
-          endTasks.run();
+          refuseCalls.run();
           process.input(
               CoreInput.HANDOVER,
               (core, now) -> {
@@ -47,6 +56,18 @@ public final class Shutdown {
               lifecycle -> lifecycle.isHandoverOver() && isStored.getAsBoolean(),
               timeout.toNanos(),
               this::finish);
+        };
+    when(
+        Lifecycle::mayEndTasks,
+        timeout.toNanos() / 4,
+        () -> {
+          endTasks.run();
+          if (tasksRun.getAsBoolean()) {
+            long limitNanos = world.nowNanos() - startNanos + timeout.toNanos() / 2;
+            when(_ -> !tasksRun.getAsBoolean(), limitNanos, endWrites);
+          } else {
+            endWrites.run();
+          }
         });
   }
 

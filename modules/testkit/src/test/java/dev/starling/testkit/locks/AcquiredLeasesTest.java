@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
@@ -83,7 +84,7 @@ class AcquiredLeasesTest extends ThreeVoters {
       swarm.resume("c");
     }
     await(map("c").put("n", 3).exceptionally(refused -> null));
-    lease.close();
+    assertThrows(LockException.class, lease::close);
     assertFalse(await(lease.handedOver()));
     heal();
     assertEquals(confirmed, read("c"));
@@ -146,7 +147,7 @@ class AcquiredLeasesTest extends ThreeVoters {
     read("c");
     overrun();
     assertTrue(guards("n"));
-    await(onOtherThread(lost::closeAsync));
+    await(onOtherThread(lost::closeAsync).exceptionally(told -> null));
     assertFalse(guards("n"));
 
     Lease current = lock("c").tryAcquire().orElseThrow();
@@ -174,18 +175,17 @@ class AcquiredLeasesTest extends ThreeVoters {
   }
 
   @Test
-  void otherThreadsAndOtherKindsOfLeaseAreNotGuarded() {
+  void otherKindsOfLeaseGuardNoBlindWrite() {
     await(brief("async").acquireAsync(WAIT));
+    write(map("c"), 1);
+    overrun();
+    assertFalse(guards("n"));
+    swarm.advance(WAIT);
+
     assertTrue(brief("alone").withoutSharedData().tryAcquire().isPresent());
     read("c");
     overrun();
     assertFalse(guards("n"));
-
-    takeBriefly("n");
-    read("c");
-    overrun();
-    assertTrue(guards("n"));
-    assertFalse(isRefused(onOtherThread(() -> map("c").put("n", 1))));
   }
 
   @ParameterizedTest
@@ -219,7 +219,7 @@ class AcquiredLeasesTest extends ThreeVoters {
     overrun();
     assertTrue(guards("n"));
     for (Lease lease : leases) {
-      lease.close();
+      assertThrows(LockException.class, lease::close);
       assertFalse(await(lease.handedOver()), lease.name());
     }
   }

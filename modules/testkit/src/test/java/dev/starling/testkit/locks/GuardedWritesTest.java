@@ -188,7 +188,7 @@ class GuardedWritesTest extends ThreeVoters {
     try (Lease inner = swarm.node("c").lock("inner").acquire(WAIT)) {
       assertRefused(map("c").guardedBy(outer).guardedBy(inner).put("n", 1));
       assertThrows(IllegalArgumentException.class, () -> map("b").guardedBy(inner));
-      await(inner.closeAsync());
+      assertThrows(LockException.class, inner::close);
       assertFalse(await(inner.handedOver()));
     }
   }
@@ -218,12 +218,11 @@ class GuardedWritesTest extends ThreeVoters {
   }
 
   @Test
-  void closeWaitsNoLongerButTheNodeWarns() throws InterruptedException {
+  void closeWaitsForTheOutcomeAndTheNodeWarns() throws InterruptedException {
     Lease lease = lock("c").atMost(ofSeconds(40)).acquire(WAIT);
     isolate("c");
     write(map("c"), 1);
-    lease.close();
-    assertFalse(lease.handedOver().toCompletableFuture().isDone());
+    assertThrows(LockException.class, lease::close);
     assertFalse(await(lease.handedOver()));
     assertTrue(hasProblem("c", "writes-not-handed-over"));
   }

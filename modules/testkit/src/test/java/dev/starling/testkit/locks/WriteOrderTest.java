@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.testkit.support.ThreeVoters;
 import java.time.Duration;
 import java.util.HashMap;

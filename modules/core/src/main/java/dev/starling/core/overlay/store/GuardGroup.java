@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A member that its holder has closed no longer counts, since another thread can close it while
  * a write waits for the event loop.
  *
- * <p>Belongs to the event loop, apart from {@link #isSucceeded}.
+ * <p>Belongs to the event loop, apart from {@link #isSucceeded} and {@link #includes}.
  */
 public final class GuardGroup {
   /** A group of this size has no members to leave out. */
@@ -45,6 +45,10 @@ public final class GuardGroup {
   public GuardGroup(List<WriteGuard> members) {
     this.members = members;
     this.ofNode = members.get(0).ofNode();
+  }
+
+  public boolean includes(WriteGuard lease) {
+    return members.contains(lease);
   }
 
   /** Returns the leases for a write under this group and some others. */

@@ -6,7 +6,8 @@ import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.guard.Client;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -55,7 +56,12 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
     }
     Lease lease = named(exchange, LEASE, leases);
     if (lease == null) {
-      write.handle(exchange);
+      Client.ANONYMOUS
+          .scope()
+          .call(() -> {
+            write.handle(exchange);
+            return true;
+          });
       return;
     }
     LeaseScope scope = LeaseScope.enter(lease);

@@ -15,7 +15,7 @@ import dev.starling.server.json.PathId;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Client;
 import dev.starling.swarm.internal.host.LockAdvice;
 import java.io.IOException;
 import java.time.Duration;
@@ -148,7 +148,10 @@ final class LocksEndpoint {
                 .atLeast(minimum)
                 .atMost(longer(ttl, minimum)));
     boolean alone = query.choice("data", Data.SHARED) == Data.NONE;
-    CompletableFuture<Lease> granted = (alone ? lock.withoutSharedData() : lock).acquireAsync(wait);
+    CompletableFuture<Lease> granted =
+        Client.ANONYMOUS
+            .scope()
+            .call(() -> (alone ? lock.withoutSharedData() : lock).acquireAsync(wait));
     exchange.answerAfter(granted, () -> hold(exchange, await(granted), ttl, minimum));
   }
 
@@ -174,8 +177,7 @@ final class LocksEndpoint {
   private void release(Exchange exchange) throws InterruptedException {
     Held held = held(exchange);
     byId.remove(segment(exchange, 1));
-    await(held.lease.closeAsync());
-    if (Guard.hasWrites(held.lease) && !await(held.lease.handedOver())) {
+    if (!await(held.lease.closeAsync().handle((done, lost) -> lost == null))) {
       throw new ApiError(
           HttpStatus.NOT_FOUND,
           "This lease has ended before a majority had confirmed the writes under it, so they may not count.");

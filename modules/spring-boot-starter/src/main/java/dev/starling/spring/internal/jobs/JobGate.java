@@ -1,7 +1,7 @@
 package dev.starling.spring.internal.jobs;
 
 import dev.starling.swarm.CommanderTerm;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;

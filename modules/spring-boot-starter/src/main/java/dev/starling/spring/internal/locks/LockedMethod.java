@@ -8,7 +8,7 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.Exclusive;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;

@@ -3,7 +3,7 @@ package dev.starling.spring.internal.support;
 import dev.starling.core.api.Token;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Deque;

@@ -21,23 +21,22 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.guard.Client;
+import dev.starling.swarm.internal.guard.Guard;
+import dev.starling.swarm.internal.guard.Hold;
 import dev.starling.swarm.internal.host.Exclusive;
-import dev.starling.swarm.internal.host.Guard;
-import dev.starling.swarm.internal.host.GuardedKeys;
-import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.security.Permissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +67,6 @@ public final class LockRequests implements ProcessHandler {
   private final Locks locks;
   private final GuardedRequests guarded;
   private final Map<Key, Holder> holders = new HashMap<>();
-
-  /** Those of each process that have got their lock, also if they have lost it since. */
-  private final Map<Pid, List<Holder>> leases = new HashMap<>();
 
   /** The leases of the {@link #holders}. */
   private final Map<GuardedRequests.Id, Lease> byId = new HashMap<>();
@@ -116,41 +112,14 @@ public final class LockRequests implements ProcessHandler {
 
   /** Returns a handler whose writes are under the locks that the calling process holds. */
   public Requests.Handler underLeasesOfCaller(Requests.Handler handler) {
-    return args -> {
-      List<Holder> held = leases.get(args.caller());
-      if (held == null) {
-        return handler.handle(args);
-      }
-      List<LeaseScope> scopes = enterScopes(held);
-      try {
-        return handler.handle(args);
-      } finally {
-        scopes.forEach(LeaseScope::close);
-      }
-    };
+    return args ->
+        locks.guards().isActive()
+            ? clientOf(args.caller()).scope().call(() -> handler.handle(args))
+            : handler.handle(args);
   }
 
-  /** Nothing shows when a process has read of a loss, so any lock after the lost one is later. */
-  private static List<LeaseScope> enterScopes(List<Holder> held) {
-    held.removeIf(holder -> holder.keys.expire());
-    List<LeaseScope> scopes = new ArrayList<>();
-    boolean holdsLater = false;
-    for (int i = held.size() - 1; i >= 0; i--) {
-      Holder holder = held.get(i);
-      if (!holdsLater || !holder.keys.isNarrow()) {
-        scopes.add(LeaseScope.enter(Objects.requireNonNull(holder.lease), holder.keys));
-      }
-      holdsLater |= !holder.keys.isNarrow();
-    }
-    return scopes;
-  }
-
-  private void endGuards(Pid pid, Predicate<Holder> which) {
-    List<Holder> held = leases.get(pid);
-    if (held != null) {
-      held.removeIf(which);
-      leases.remove(pid, List.of());
-    }
+  private static Client clientOf(Pid process) {
+    return new Client(process.node().name(), process);
   }
 
   /**
@@ -257,9 +226,9 @@ public final class LockRequests implements ProcessHandler {
           "BEAM processes hold or await %s locks, %s of them with that name, the maximum"
               .formatted(holders.size(), queue(key)));
     }
+    NamedLock asked = maximum == null ? lock : lock.atMost(millis(maximum));
     CompletableFuture<Lease> request =
-        (maximum == null ? lock : lock.atMost(millis(maximum)))
-            .acquireAsync(millis(options.get("wait")));
+        clientOf(key.pid).scope().call(() -> asked.acquireAsync(millis(options.get("wait"))));
     try {
       return new Holder(key, maximum != null, request).start();
     } catch (LimitExceededException e) {
@@ -303,7 +272,7 @@ public final class LockRequests implements ProcessHandler {
     }
     Holder holder = holders.get(new Key(pid, args.name(0)));
     if (holder != null && holder.lost && pid.equals(args.caller())) {
-      holder.keys.narrow();
+      holder.guard(Hold::narrow);
     }
     if (holder == null || holder.lease == null || holder.lost) {
       throw new IllegalStateException("that process does not hold that lock");
@@ -322,21 +291,12 @@ public final class LockRequests implements ProcessHandler {
   private CompletionStage<Term> unlock(Key key) {
     Holder holder = holders.get(key);
     if (holder == null) {
-      endGuards(key.pid, earlier -> earlier.key.equals(key));
+      locks.guards().end(clientOf(key.pid), key.name);
       throw new IllegalStateException("this process does not hold that lock");
     }
-    Lease lease = holder.lease;
     return (holder.expired ? holder.releaseButGuard() : holder.release())
-        .thenCompose(done -> outcome(lease));
-  }
-
-  private static CompletionStage<Term> outcome(@Nullable Lease closed) {
-    if (closed == null || !Guard.hasWrites(closed)) {
-      return CompletableFuture.completedFuture(Atom.OK);
-    }
-    return closed
-        .handedOver()
-        .thenApply(safe -> safe ? Atom.OK : error(Locks.notHandedOver(closed)));
+        .<Term>thenApply(done -> Atom.OK)
+        .exceptionally(LockRequests::error);
   }
 
   private static Term list(List<HeldLock> all) {
@@ -377,14 +337,11 @@ public final class LockRequests implements ProcessHandler {
     private final LocalProcess process = node.spawn(this);
     private final Reference monitor;
     private final CompletableFuture<Lease> request;
-    private final GuardedKeys keys;
     private @Nullable Lease lease;
     private boolean lost;
 
     /** Whether its own node has ended its time, and sends the next {@code unlock} in its name. */
     private boolean expired;
-
-    private boolean keepsGuard;
 
     /** Why its node may no longer wait; usually null. */
     private @Nullable String revoked;
@@ -395,7 +352,6 @@ public final class LockRequests implements ProcessHandler {
     Holder(Key key, boolean hasMaximum, CompletableFuture<Lease> request) {
       this.request = request;
       this.key = key;
-      this.keys = locks.guardedKeys(key.name);
       this.hasMaximum = hasMaximum;
       this.monitor = watcher.monitor(key.pid);
     }
@@ -408,14 +364,19 @@ public final class LockRequests implements ProcessHandler {
     private Term hold(Lease granted) {
       lease = granted;
       if (holders.get(key) == this) {
-        endGuards(key.pid, earlier -> earlier.key.equals(key));
-        leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
         guarded.begin(idOf(granted), Guard.of(granted));
         byId.put(idOf(granted), granted);
       }
       process.link(key.pid);
       granted.onLost(why -> handleLost(granted, why));
       return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
+    }
+
+    void guard(Consumer<Hold> step) {
+      Hold hold = lease == null ? null : Locks.holdOf(lease);
+      if (hold != null) {
+        step.accept(hold);
+      }
     }
 
     private GuardedRequests.Id idOf(Lease granted) {
@@ -452,7 +413,7 @@ public final class LockRequests implements ProcessHandler {
     private void lose(String why) {
       if (holders.get(key) == this && !lost) {
         lost = true;
-        keys.markTold();
+        guard(Hold::tell);
         process.exit(
             TupleTerm.of(Atom.of("lock_lost"), BinaryTerm.utf8(key.name), BinaryTerm.utf8(why)));
       }
@@ -466,10 +427,7 @@ public final class LockRequests implements ProcessHandler {
 
     /** The process has not asked for this release, and may still save its work. */
     CompletionStage<Void> releaseButGuard() {
-      keepsGuard = true;
-      keys.narrow();
-      Runnable end = () -> endGuards(key.pid, this::equals);
-      var unused = node.eventLoop().schedule(end, GuardedKeys.NARROW_NANOS, TimeUnit.NANOSECONDS);
+      guard(Hold::narrowBeyondRelease);
       return release();
     }
 
@@ -480,9 +438,7 @@ public final class LockRequests implements ProcessHandler {
           guarded.end(idOf(lease));
           byId.remove(idOf(lease));
         }
-        if (!keepsGuard) {
-          endGuards(key.pid, this::equals);
-        }
+        guard(Hold::handleReleased);
         if (!lost) {
           process.unlink(key.pid);
           process.exit(Atom.of("normal"));

@@ -23,7 +23,7 @@ import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Shards;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.util.HashMap;
 import java.util.List;

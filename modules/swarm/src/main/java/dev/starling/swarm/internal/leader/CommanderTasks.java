@@ -9,7 +9,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger;
 import java.util.HashMap;
@@ -239,7 +239,7 @@ public final class CommanderTasks {
   }
 
   /** Returns whether a task runs on another thread than this one. */
-  boolean runsElsewhere() {
+  public boolean runsElsewhere() {
     return slots().anyMatch(TaskSlot::runsElsewhere);
   }
 

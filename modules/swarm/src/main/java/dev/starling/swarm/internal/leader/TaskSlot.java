@@ -6,7 +6,7 @@ import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.StaleTokenException;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;

@@ -16,7 +16,7 @@ import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.events.EventHub;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
 import dev.starling.swarm.internal.host.Requester;

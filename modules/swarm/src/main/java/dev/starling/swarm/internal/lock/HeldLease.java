@@ -10,15 +10,13 @@ import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.AcquiredLeases;
+import dev.starling.swarm.internal.guard.Client;
+import dev.starling.swarm.internal.guard.Guard;
+import dev.starling.swarm.internal.guard.Hold;
+import dev.starling.swarm.internal.guard.LeaseScope;
 import dev.starling.swarm.internal.host.Exclusive;
-import dev.starling.swarm.internal.host.Guard;
-import dev.starling.swarm.internal.host.GuardedKeys;
-import dev.starling.swarm.internal.host.LeaseScope;
-import dev.starling.swarm.internal.host.ThreadLeases;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +27,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Lease}. A program sees it, or its {@link #handle}, only once it is granted. */
 final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclusive {
+  /** A release waits so long for the calls under its lease, which is their usual wait. */
+  private static final Duration CALLS_WAIT = Duration.ofSeconds(30);
+
+  /** How the program holds a lease. That decides when its guard narrows. */
+  private enum Form {
+    /** At its end if the program need not close it; otherwise when any thread sees the loss. */
+    LEASE,
+    /** When the thread of {@code asLock} sees the loss. */
+    THREAD_LOCK,
+    /** When the server of the {@link Client} says so. */
+    CLIENT
+  }
+
   private final Locks locks;
   private final LockTerms terms;
 
@@ -40,21 +51,12 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
   private volatile @Nullable Guard guard;
 
-  /** Guards the thread of {@code asLock}; null for a plain lease. */
-  private volatile @Nullable LeaseScope scope;
+  private volatile Form form = Form.LEASE;
 
-  /** Those of that scope. Belongs to its thread. */
-  private @Nullable GuardedKeys keys;
+  /** Null until the program gets the lease, and if that matters to no guard. */
+  private volatile @Nullable Hold hold;
 
-  /** Guards the thread that has waited for a plain lease; otherwise null. */
-  private ThreadLeases.@Nullable Hold hold;
-
-  /** The guards of lost locks, on the thread that has asked for this one. They give way to it. */
-  private final List<GuardedKeys> earlier;
-
-  /** The plain leases of that thread, until the grant; null if it has none. */
-  private @Nullable ThreadLeases earlierPlain;
-
+  private volatile boolean hasMaximum;
   private volatile BooleanSupplier threadHasWritten;
   private volatile BooleanSupplier nodeHasRead = () -> false;
 
@@ -86,8 +88,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     this.locks = locks;
     this.terms = terms;
     this.thread = thread;
-    this.earlier = LeaseScope.narrowOn(locks.core.shared());
-    this.earlierPlain = locks.core.shared().use().acquired().ofThread();
+    this.hasMaximum = terms.maxMillis() > 0;
     this.threadHasWritten =
         thread == null ? () -> false : locks.core.shared().use().watchOwnWrites();
     this.lost = new OffloadedFuture<>(locks.calls.callbacks());
@@ -130,10 +131,8 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     end = ended && end == null ? null : until;
     if (!ended) {
       locks.grants.add(locks.open.add(this) ? 1 : 0);
-      earlier.forEach(lostLock -> lostLock.handleTaken(this));
-      if (earlierPlain != null) {
-        acquired().handleRetaken(earlierPlain, name());
-        earlierPlain = null;
+      if (hold != null) {
+        hold.handleEnd(until);
       }
       warnIfAbandoned();
     }
@@ -149,19 +148,75 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   /**
    * The same for the thread that has waited for it, which is guarded until any thread closes it.
    */
-  synchronized Lease handleForThread() {
-    Guard ofData = guard;
-    if (ofData != null) {
-      hold = acquired().begin(name(), ofData.writeGuard(), locks.clock);
-      if (end == null) {
-        acquired().lose(hold);
-      }
-    }
+  Lease handleForThread() {
+    beginHold(Form.LEASE, Thread.currentThread(), /* guardsCaller= */ true);
     return handle();
   }
 
-  private AcquiredLeases acquired() {
-    return locks.core.shared().use().acquired();
+  /** Guards the thread that has waited for this lease. From now on only its reads count. */
+  void becomeThreadLock() {
+    beginHold(Form.THREAD_LOCK, Thread.currentThread(), /* guardsCaller= */ true);
+    watch(Abandonment.of(Thread.currentThread()));
+  }
+
+  /** The lease is granted, and no thread has waited for it. A client has. */
+  void becomeAsync(Object caller) {
+    boolean isClient = caller instanceof Client;
+    beginHold(isClient ? Form.CLIENT : Form.LEASE, caller, isClient);
+  }
+
+  private synchronized void beginHold(Form how, Object caller, boolean guardsCaller) {
+    form = how;
+    Hold begun = closed == null ? locks.guards().begin(caller, new Guarded(), guardsCaller) : null;
+    hold = begun;
+    if (begun != null && end != null) {
+      begun.handleEnd(end);
+    }
+    loseHoldIfEnded();
+  }
+
+  /** A lease without a maximum or a listener must be closed, so its thread is still at work. */
+  private synchronized void loseHoldIfEnded() {
+    if (hold == null || end != null) {
+      return;
+    } else if (form == Form.LEASE && (hasMaximum || hasListeners)) {
+      hold.narrow();
+    } else {
+      hold.lose();
+    }
+  }
+
+  @Nullable Hold hold() {
+    return hold;
+  }
+
+  /** This lease as its {@link Hold} sees it. */
+  private final class Guarded implements Hold.Source {
+    @Override
+    public String name() {
+      return terms.name();
+    }
+
+    @Override
+    public @Nullable WriteGuard writeGuard() {
+      Guard ofData = guard;
+      return ofData == null ? null : ofData.writeGuard();
+    }
+
+    @Override
+    public void checkEnd() {
+      var _ = timeLeft();
+    }
+
+    @Override
+    public Now now() {
+      return locks.clock.get();
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+      locks.core.after(delay, task);
+    }
   }
 
   /** A lease with a maximum ends by itself, so a program need not close it. */
@@ -206,32 +261,22 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     locks.core.afterInput(locks.core.shared()::dropSucceeded);
   }
 
-  /** Guards the thread that has acquired this lease. From now on only its reads count. */
-  void enterScope() {
-    keys = locks.guardedKeys(name());
-    scope = LeaseScope.enter(this, keys);
-    watch(Abandonment.of(Thread.currentThread()));
-  }
-
   /** Returns whether other threads may rely on this lease. */
   boolean mayBeShared() {
-    return scope == null && (hasListeners || wasConsulted);
-  }
-
-  void leaveScope() {
-    Objects.requireNonNull(scope).close();
+    return form != Form.THREAD_LOCK && (hasListeners || wasConsulted);
   }
 
   /** The calling thread has learned of the loss. */
   private void narrowGuard() {
-    if (isAcquiredByThisThread() && keys != null) {
-      keys.narrow();
+    Hold own = hold;
+    if (own != null && (form == Form.LEASE || isAcquiredByThisThread())) {
+      own.narrow();
     }
   }
 
   @Override
   public boolean mayHaveRead() {
-    return scope == null && nodeHasRead.getAsBoolean();
+    return form != Form.THREAD_LOCK && nodeHasRead.getAsBoolean();
   }
 
   @Override
@@ -282,10 +327,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   /** Returns whether this call has ended the lease. */
   private synchronized boolean stop() {
     end = null;
-    earlier.forEach(lostLock -> lostLock.handleEnded(this));
-    if (hold != null) {
-      acquired().lose(hold);
-    }
+    loseHoldIfEnded();
     return giveNotice();
   }
 
@@ -375,6 +417,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     if (atStop != null) {
       atStop.handlePolled();
     }
+    return timeLeft();
+  }
+
+  private Duration timeLeft() {
     synchronized (this) {
       long leftNanos = end == null ? 0 : end.leftNanos(locks.clock.get());
       if (leftNanos > 0 || !stop()) {
@@ -393,6 +439,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   public void onLost(Consumer<String> listener) {
     Objects.requireNonNull(listener, "listener");
     hasListeners = true;
+    loseHoldIfEnded();
     var unused =
         lost.thenAccept(why -> {
           try {
@@ -421,6 +468,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     if (remaining().isZero()) {
       return CompletableFuture.completedFuture(false);
     }
+    hasMaximum = true;
     CompletableFuture<Boolean> extended = locks.calls.open();
     Claim.Caller caller = locks.caller(extended, answer -> answer != null && !hasEnded());
     locks.input(
@@ -434,12 +482,33 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   @Override
   public CompletionStage<Void> closeAsync() {
-    CompletionStage<Void> over = release(true).handle((done, failure) -> null);
+    boolean isFirst = !isClosed();
+    CompletionStage<Void> over =
+        release(true)
+            .handle((done, failure) -> isFirst && Guard.hasWrites(this))
+            .thenCompose(wrote -> wrote ? outcome : CompletableFuture.completedFuture(true))
+            .thenAccept(safe -> {
+              if (!safe) {
+                throw Locks.notHandedOver(this);
+              }
+            });
     return locks.publish(over);
   }
 
   @Override
   public void close() {
+    boolean isFirst = !isClosed();
+    closeQuietly();
+    if (isFirst && mayHaveLostWrites()) {
+      throw Locks.notHandedOver(this);
+    }
+  }
+
+  private synchronized boolean isClosed() {
+    return closed != null;
+  }
+
+  void closeQuietly() {
     CompletableFuture<@Nullable Void> released = release(true);
     if (locks.waiting.prepare(released)) {
       try {
@@ -457,8 +526,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
         return closed;
       }
       if (hold != null) {
-        acquired().close(hold);
-        hold = null;
+        hold.handleReleased();
       }
       stop();
       released = locks.openInternal();
@@ -477,11 +545,26 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
             client.release(now, claim, used, caller);
           }
         };
-    boolean runs = locks.core.shared().afterShown(() -> locks.input(giveBack));
-    if (!runs) {
-      settle(false);
-    }
+    afterCalls(() -> {
+      if (!locks.core.shared().afterShown(() -> locks.input(giveBack))) {
+        settle(false);
+      }
+    });
     return released;
+  }
+
+  /** The wait has a limit, since the function of a call may itself wait for the release. */
+  private void afterCalls(Runnable next) {
+    Guard ofData = guard;
+    if (ofData == null) {
+      next.run();
+      return;
+    }
+    CompletableFuture<?> calls = locks.core.shared().use().calls().under(ofData.writeGuard());
+    var _ = calls.whenComplete((_, _) -> next.run());
+    if (!calls.isDone()) {
+      locks.core.after(CALLS_WAIT, () -> calls.complete(null));
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.starling.core.lock.client.LockTerms;
 import dev.starling.core.message.LockEntry;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.guard.Client;
 import dev.starling.swarm.internal.host.Requester;
 import java.time.Duration;
 import java.util.Optional;
@@ -132,7 +133,14 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
     HeldLease lease = new HeldLease(locks, terms, null);
     CompletableFuture<Lease> granted = lease.acquire(millis("wait", wait, 0));
     Grant grant = new Grant(locks.calls.callbacks(), lease.handle(), lease::withdraw);
-    var unused = granted.whenComplete((same, failure) -> grant.answer(failure));
+    Object caller = Client.orThread();
+    var unused =
+        granted.whenComplete((same, failure) -> {
+          if (failure == null) {
+            lease.becomeAsync(caller);
+          }
+          grant.answer(failure);
+        });
     return grant.future;
   }
 

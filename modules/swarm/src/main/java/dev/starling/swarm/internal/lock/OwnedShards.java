@@ -6,7 +6,7 @@ import dev.starling.core.lock.client.ShardClaim;
 import dev.starling.core.lock.client.ShardClient;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.swarm.ShardTask;
-import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TaskSlot;
 import java.util.ArrayList;

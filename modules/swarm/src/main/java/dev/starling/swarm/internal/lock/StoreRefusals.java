@@ -3,9 +3,8 @@ package dev.starling.swarm.internal.lock;
 import dev.starling.core.api.OverlayException;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.Guard;
-import dev.starling.swarm.internal.host.LeaseScope;
-import dev.starling.swarm.internal.host.ThreadLeases;
+import dev.starling.swarm.internal.guard.Guard;
+import dev.starling.swarm.internal.guard.LeaseScope;
 
 /**
  * A lock promises that its next holder sees the writes of this one. A lease store cannot keep that
@@ -38,21 +37,13 @@ public final class StoreRefusals {
   /** The same if the calling thread holds such a lock. */
   public void checkThread() {
     if (locks.core.followsStore()
-        && (LeaseScope.guards().stream().anyMatch(this::isOfLock) || hasAcquired())) {
+        && (LeaseScope.guards().stream().anyMatch(this::isOfLock) || locks.guards().guardsAllWrites())) {
       throw refusal();
     }
   }
 
-  private boolean hasAcquired() {
-    ThreadLeases own = locks.core.shared().use().acquired().ofThread();
-    return own != null && own.holdsAny();
-  }
-
-  /** A narrow guard is that of a lost lock, whose thread may have gone on to other work. */
   private boolean isOfLock(Guard guard) {
-    return guard.node().equals(locks.core.shared())
-        && !guard.ofTask()
-        && guard.narrowKeys() == null;
+    return guard.node().equals(locks.core.shared()) && !guard.ofTask();
   }
 
   private static OverlayException refusal() {

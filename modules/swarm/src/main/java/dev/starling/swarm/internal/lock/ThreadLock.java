@@ -73,8 +73,7 @@ final class ThreadLock implements Lock {
       locks.holds.put(key(), new Hold(hold.lease(), hold.count() - 1));
     } else {
       locks.holds.remove(key());
-      hold.lease().leaveScope();
-      hold.lease().close();
+      hold.lease().closeQuietly();
       if (current && hold.lease().mayHaveLostWrites()) {
         throw Locks.notHandedOver(hold.lease());
       }
@@ -103,7 +102,7 @@ final class ThreadLock implements Lock {
 
   private boolean enter(@Nullable HeldLease lease) {
     if (lease != null) {
-      lease.enterScope();
+      lease.becomeThreadLock();
       locks.holds.put(key(), new Hold(lease, 1));
     }
     return lease != null;

@@ -2,24 +2,23 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.swarm.internal.host.AcquiredLeases;
-import dev.starling.swarm.internal.host.Guard;
-import dev.starling.swarm.internal.host.GuardedKeys;
-import dev.starling.swarm.internal.host.LeaseScope;
-import dev.starling.swarm.internal.host.ThreadLeases;
+import dev.starling.swarm.internal.guard.Guard;
+import dev.starling.swarm.internal.guard.LeaseScope;
+import dev.starling.swarm.internal.guard.OpenCalls;
+import dev.starling.swarm.internal.guard.ThreadGuards;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the holders of locks whether the program has used the shared data. Thread-safe. */
 public final class DataUse {
   private final Object node;
-  private final AcquiredLeases acquired = new AcquiredLeases();
+  private final ThreadGuards guards = new ThreadGuards();
+  private final OpenCalls calls = new OpenCalls();
 
   /** How many watches have begun, and how many had at the last use. So a use seldom writes here. */
   private final AtomicLong watches = new AtomicLong();
@@ -33,14 +32,18 @@ public final class DataUse {
     this.node = node;
   }
 
-  public AcquiredLeases acquired() {
-    return acquired;
+  public ThreadGuards guards() {
+    return guards;
+  }
+
+  public OpenCalls calls() {
+    return calls;
   }
 
   /**
    * The calling thread reads, or makes a change that depends on what this node has.
    *
-   * @return whether it holds a lock that needs to know the keys
+   * @return whether a lease is open, whose {@link #guards} need to know the keys
    */
   public boolean noteRead() {
     long begun = watches.get();
@@ -50,41 +53,21 @@ public final class DataUse {
     if (watchesAtUse.get() < begun) {
       watchesAtUse.accumulateAndGet(begun, Math::max);
     }
-    List<Guard> guards = LeaseScope.guards();
-    boolean needsKeys = acquired.ofThread() != null;
-    for (int i = 0; i < guards.size(); i++) {
-      if (guards.get(i).node().equals(node)) {
-        guards.get(i).writeGuard().markUsed();
-        needsKeys |= guards.get(i).growingKeys() != null;
+    List<Guard> scopes = LeaseScope.guards();
+    for (int i = 0; i < scopes.size(); i++) {
+      if (scopes.get(i).node().equals(node)) {
+        scopes.get(i).writeGuard().markUsed();
       }
     }
-    return needsKeys;
+    return guards.markUsed();
   }
 
   void noteKey(OverlayKind kind, String id) {
-    OverlayKey key = new OverlayKey(kind, id);
-    note(keys -> keys.add(key));
-    ThreadLeases own = acquired.ofThread();
-    if (own != null) {
-      own.add(key);
-    }
+    guards.read(new OverlayKey(kind, id));
   }
 
   void noteRange(OverlayKind kind, String prefix) {
-    note(keys -> keys.addRange(kind, prefix));
-    ThreadLeases own = acquired.ofThread();
-    if (own != null) {
-      own.addRange(kind, prefix);
-    }
-  }
-
-  private void note(Consumer<GuardedKeys> read) {
-    for (Guard guard : LeaseScope.guards()) {
-      GuardedKeys keys = guard.growingKeys();
-      if (keys != null && guard.node().equals(node)) {
-        read.accept(keys);
-      }
-    }
+    guards.readRange(kind, prefix);
   }
 
   /** Returns a view of entries that notes which of them a holder reads. */

@@ -29,10 +29,10 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
   /** A node that has just started may learn only from the call that it is not allowed. */
   private <R extends @Nullable Object> R atomicOrPlain(Supplier<R> atomic, Supplier<R> plain) {
     if (calls.isOwned()) {
-      return atomic.get();
+      return Guards.beyondTerm(atomic);
     } else if (calls.areAllowed() && !calls.isOnLeaf()) {
       try {
-        return atomic.get();
+        return Guards.beyondTerm(atomic);
       } catch (LockException e) {
         if (e.reason() != LockException.Reason.NOT_ALLOWED) {
           throw e;
@@ -40,6 +40,10 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
       }
     }
     return plain.get();
+  }
+
+  private <R> R block(K key, Rule<V, R> rule) {
+    return Guards.beyondTerm(() -> calls.block(key, rule));
   }
 
   @Override
@@ -94,7 +98,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return calls.block(Objects.requireNonNull(key, "key"), calls.putIfAbsent(value)).orElse(null);
+    return block(Objects.requireNonNull(key, "key"), calls.putIfAbsent(value)).orElse(null);
   }
 
   @Override
@@ -110,26 +114,26 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
                 old.isPresent() && isSame(old.get(), value)
                     ? Verdict.remove(true)
                     : Verdict.keep(false));
-    return calls.block((K) key, rule);
+    return block((K) key, rule);
   }
 
   @Override
   public boolean replace(@Nullable K key, @Nullable V expected, V next) {
     Objects.requireNonNull(next, "next");
-    return key != null && expected != null && calls.block(key, calls.replace(expected, next));
+    return key != null && expected != null && block(key, calls.replace(expected, next));
   }
 
   @Override
   public @Nullable V replace(@Nullable K key, V value) {
     Rule<V, Optional<V>> rule = calls.replace(value);
-    return key == null ? null : calls.block(key, rule).orElse(null);
+    return key == null ? null : block(key, rule).orElse(null);
   }
 
   @Override
   public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> create) {
     Objects.requireNonNull(create, "function");
     // A read saves the round trip for a turn.
-    Optional<V> present = containsKey(key) ? calls.block(key, calls.getLatest()) : Optional.empty();
+    Optional<V> present = containsKey(key) ? block(key, calls.getLatest()) : Optional.empty();
     return present.isPresent()
         ? present.get()
         : once(key, old -> old.isPresent() ? Verdict.keep(old) : setTo(create.apply(key)));
@@ -168,7 +172,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   private @Nullable V once(K key, Function<Optional<V>, Verdict<V, Optional<V>>> verdict) {
     Objects.requireNonNull(key, "key");
-    return calls.block(key, new Rule<>(CallKind.COMPUTE, 0, verdict)).orElse(null);
+    return block(key, new Rule<>(CallKind.COMPUTE, 0, verdict)).orElse(null);
   }
 
   private Verdict<V, Optional<V>> setTo(@Nullable V next) {

@@ -6,14 +6,14 @@ import dev.starling.core.overlay.store.GuardGroup;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.TaskTerm;
-import dev.starling.swarm.internal.host.Guard;
-import dev.starling.swarm.internal.host.GuardedKeys;
-import dev.starling.swarm.internal.host.LeaseScope;
-import dev.starling.swarm.internal.host.ThreadLeases;
+import dev.starling.swarm.internal.guard.Guard;
+import dev.starling.swarm.internal.guard.LeaseScope;
+import dev.starling.swarm.internal.guard.ThreadGuards;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The leases under which a view writes.
  *
  * @param named those of {@code guardedBy}
- * @param acquired those of the thread's {@link ThreadLeases} that last; null if there are none
+ * @param acquired those of the thread's locks that last; null if there are none
  * @param terms the terms among the named ones, which can end before their lease
  * @param scoped whether those of the writing thread count, too
  */
@@ -29,6 +29,8 @@ record Guards(
     List<WriteGuard> named, @Nullable GuardGroup acquired, List<TaskTerm> terms, boolean scoped) {
   static final Guards OF_THREAD = new Guards(List.of(), null, List.of(), true);
   static final Guards NONE = new Guards(List.of(), null, List.of(), false);
+
+  private static final ScopedValue<Boolean> BEYOND_TERM = ScopedValue.newInstance();
 
   /** Tells its keys, which most writes are never asked for. */
   interface Write {
@@ -66,6 +68,14 @@ record Guards(
         scoped);
   }
 
+  /**
+   * Makes atomic calls that need only their leases. At a clean handover those outlast the term, so
+   * its task can clean up.
+   */
+  static <R extends @Nullable Object> R beyondTerm(Supplier<R> calls) {
+    return ScopedValue.where(BEYOND_TERM, true).call(calls::get);
+  }
+
   /** Returns the guards that a write of the calling thread has now, for a write that follows. */
   Guards fix(SharedIndex node, OverlayKey key) {
     List<TaskTerm> allTerms = new ArrayList<>(terms);
@@ -75,43 +85,43 @@ record Guards(
         allTerms.add(term);
       }
     }
-    Guards present = present(node, () -> List.of(key));
+    if (!allTerms.isEmpty() && BEYOND_TERM.isBound()) {
+      allTerms.clear();
+    }
+    Guards present = present(node, () -> List.of(key), /* isPlain= */ false);
     return new Guards(present.named, present.acquired, allTerms, false);
   }
 
   /** Returns the leases of a write that the calling thread makes now, and notes its keys. */
   Guards present(SharedIndex node, Write write) {
-    List<Guard> ofThread = LeaseScope.guards();
-    ThreadLeases own = node.use().acquired().ofThread();
-    if (!scoped || (ofThread.isEmpty() && own == null)) {
+    return present(node, write, /* isPlain= */ true);
+  }
+
+  private Guards present(SharedIndex node, Write write, boolean isPlain) {
+    List<Guard> scopes = LeaseScope.guards();
+    ThreadGuards ofThreads = node.use().guards();
+    if (!scoped || (scopes.isEmpty() && !ofThreads.isActive())) {
       return this;
     }
-    List<OverlayKey> written = write.keys();
-    List<WriteGuard> whole = named;
-    for (Guard guard : ofThread) {
-      if (guard.node().equals(node) && guard.narrowKeys() == null) {
-        whole = with(whole, guard);
-        GuardedKeys keys = guard.keys();
-        if (keys != null) {
-          written.forEach(keys::add);
-        }
-      }
-    }
-    List<WriteGuard> all = whole;
-    for (Guard guard : ofThread) {
-      GuardedKeys keys = guard.narrowKeys();
-      if (keys != null && guard.node().equals(node) && keys.applyTo(written, whole)) {
+    List<WriteGuard> all = named;
+    for (Guard guard : scopes) {
+      if (guard.node().equals(node)) {
         all = with(all, guard);
       }
     }
-    if (own == null) {
+    if (!ofThreads.isActive()) {
       return new Guards(all, null, terms, false);
     }
-    // In this order, a lease that is lost meanwhile counts twice instead of not at all.
-    GuardGroup lasting = own.write(written);
-    List<WriteGuard> withLost = new ArrayList<>(all);
-    withLost.addAll(own.lostFor(written, whole));
-    return new Guards(withLost, lasting, terms, false);
+    ThreadGuards.Leases own = ofThreads.write(write.keys(), all, isPlain);
+    if (!own.lost().isEmpty()) {
+      all = Stream.concat(all.stream(), own.lost().stream()).toList();
+    }
+    return new Guards(all, own.lasting(), terms, false);
+  }
+
+  /** Returns whether a write with {@link #present} guards is under a certain lease. */
+  boolean includes(WriteGuard lease) {
+    return named.contains(lease) || (acquired != null && acquired.includes(lease));
   }
 
   /** Returns whether a write with {@link #present} guards is under no lease. */

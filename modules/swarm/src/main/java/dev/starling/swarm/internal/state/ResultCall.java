@@ -35,6 +35,7 @@ abstract class ResultCall<R extends @Nullable Object> extends KeyCall {
     C call = create.apply(thread, thread.mode);
     thread.checkMayWaitFor(call);
     call.start(waitNanos);
+    call.delayReleases(Thread.currentThread());
     return call;
   }
 
@@ -69,6 +70,7 @@ abstract class ResultCall<R extends @Nullable Object> extends KeyCall {
     WriteFuture<R> future = new WriteFuture<>(callbacks, call::giveUp);
     var _ = call.ended.whenComplete((done, failure) -> call.complete(future, translate));
     call.start(waitNanos);
+    call.delayReleases(null);
     return future;
   }
 

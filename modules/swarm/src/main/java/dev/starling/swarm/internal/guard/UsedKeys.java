@@ -1,4 +1,4 @@
-package dev.starling.swarm.internal.host;
+package dev.starling.swarm.internal.guard;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
@@ -7,9 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a holder of locks has read or written. It forgets none: at its limits, the oldest
+ * The keys that a thread has read or written. It forgets none by itself: at its limits, the oldest
  * ones stand for more keys. Not thread-safe.
  *
  * @param <U> what is known of a use
@@ -52,6 +53,21 @@ final class UsedKeys<U> {
       String all = SharedKey.isShared(range) ? range.id().substring(0, 1) : "";
       ranges.merge(new OverlayKey(range.kind(), all), oldest.getValue(), merge);
     }
+  }
+
+  /** Forgets the oldest keys and ranges beyond a number of each. */
+  void keepLatest(int most) {
+    while (keys.size() > most) {
+      removeOldest(keys);
+    }
+    while (ranges.size() > most) {
+      removeOldest(ranges);
+    }
+  }
+
+  /** Returns the use of exactly this key; null if there is none. */
+  @Nullable U get(OverlayKey key) {
+    return keys.get(key);
   }
 
   private Map.Entry<OverlayKey, U> removeOldest(Map<OverlayKey, U> uses) {

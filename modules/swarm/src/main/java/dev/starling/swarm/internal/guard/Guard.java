@@ -1,4 +1,4 @@
-package dev.starling.swarm.internal.host;
+package dev.starling.swarm.internal.guard;
 
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.swarm.Lease;
@@ -10,28 +10,16 @@ import org.jspecify.annotations.Nullable;
  * What puts writes under a lease.
  *
  * @param node the shared data of the node that has the lease, as its identity
- * @param keys null unless the guard narrows when its holder learns of the loss
  * @param term null unless a thread works in this term, which can end before the lease
  * @param ofTask whether it guards the work of a job, a shard or a singleton
  */
 public record Guard(
     Object node,
     WriteGuard writeGuard,
-    @Nullable GuardedKeys keys,
     @Nullable TaskTerm term,
     boolean ofTask) {
   public Guard(Object node, WriteGuard writeGuard) {
-    this(node, writeGuard, null, null, false);
-  }
-
-  /** Returns where the holder's reads are to be noted; null if nowhere. */
-  public @Nullable GuardedKeys growingKeys() {
-    return keys == null || keys.isTold() ? null : keys;
-  }
-
-  /** Returns the only keys that are still guarded; null if all are. */
-  public @Nullable GuardedKeys narrowKeys() {
-    return keys != null && keys.isNarrow() ? keys : null;
+    this(node, writeGuard, null, false);
   }
 
   /** Returns the guard of a lease or a term; null if it carries no data, or no node has made it. */
