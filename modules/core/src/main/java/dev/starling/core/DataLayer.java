@@ -87,6 +87,7 @@ final class DataLayer {
                 later::usesPartialView,
                 later::completeness),
             majority);
+    overlay.inherit(start.kept().unconfirmed());
     this.parts =
         new FeedParts(
             self,

@@ -433,6 +433,7 @@ public final class SwarmCore implements Timed {
         data.overlay.staged(),
         coordination.locks.image(),
         membership.move.home(),
-        data.aside);
+        data.aside,
+        data.overlay.unconfirmed());
   }
 }

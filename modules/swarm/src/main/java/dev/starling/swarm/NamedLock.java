@@ -91,9 +91,8 @@ public interface NamedLock {
    * Takes the lock, and waits for it if necessary.
    *
    * <p>What the calling thread writes to the shared data is {@linkplain SharedMap#guardedBy(Lease)
-   * guarded} until any thread closes the lease. If the lease ends before that, the guard covers
-   * only the keys that this thread has read or written while it lasted, as with {@link #asLock}. It
-   * ends a minute after the node has noticed the end, so a lease with a maximum need not be closed.
+   * guarded} until any thread closes the lease. {@link Lease} says what holds after a loss. A lease
+   * with a maximum need not be closed.
    *
    * @param wait with zero, this method waits as {@link #tryAcquire} does. A commander that has not
    *     answered yet always gets one second. The wait can also overrun by a second, if the lock
@@ -105,7 +104,7 @@ public interface NamedLock {
   Lease acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Same as {@link #acquire} without blocking, and guards no thread. Cancelling the future
+   * Same as {@link #acquire} without blocking; write through {@code guardedBy}. Cancelling the future
    * withdraws the request. So does a timeout, cancellation or other failure anywhere in each chain
    * of stages that begins with it, unless one of their functions has begun, or a thread has got the
    * lease. What happens to futures of other origin is not seen, such as a timeout of {@link

@@ -303,10 +303,6 @@ final class EventHubs {
     return listeners(process).tasks;
   }
 
-  PendingCalls writesOf(SimulatedProcess process) {
-    return listeners(process).writes;
-  }
-
   Topics topicsOf(SimulatedProcess process) {
     return listeners(process).topics;
   }

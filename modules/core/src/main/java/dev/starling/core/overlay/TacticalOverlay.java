@@ -1,6 +1,7 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
@@ -31,6 +32,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.time.SwarmTime;
+import dev.starling.core.value.Owner;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
@@ -39,6 +41,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -52,6 +55,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +69,9 @@ public final class TacticalOverlay implements Protocol {
 
   /** The same field as Elixir programs write it. */
   private static final Value ATOM_ID = Value.atom("id");
+
+  /** So many entries of a lease share one entry of the journal. */
+  private static final int REMOVAL_KEYS = 512;
 
   private final StoreLimits limits;
   private final RandomGenerator random;
@@ -293,10 +300,47 @@ public final class TacticalOverlay implements Protocol {
    */
   public void awaitAck(Now now, Ack ack, Duration timeout, AckCallback outcome) {
     if (upstream == null) {
-      acks.add(now, ack, timeout, replica.lastOwnChanges(), removedNothing, outcome);
+      AckCallback told = replica.isLastChangeGuarded() ? afterConfirmation(outcome) : outcome;
+      acks.add(now, ack, timeout, replica.lastOwnChanges(), removedNothing, told);
     } else {
       upstream.awaitAck(now, ack, timeout, outcome);
     }
+  }
+
+  /** The next process could withdraw a guarded write unless the journal has its confirmation. */
+  private AckCallback afterConfirmation(AckCallback outcome) {
+    return new AckCallback() {
+      @Override
+      public void acknowledged() {
+        durability.afterConfirmations(outcome::acknowledged);
+      }
+
+      @Override
+      public void unknown(OutcomeUnknownException why) {
+        outcome.unknown(why);
+      }
+    };
+  }
+
+  /** See {@link StateJournal.Image#unconfirmed}. */
+  public Map<Dot, Dot> unconfirmed() {
+    return replica.unconfirmed();
+  }
+
+  /** Takes over those of earlier processes. Call this before the first input. */
+  public void inherit(Map<Dot, Dot> unconfirmed) {
+    replica.inherit(unconfirmed);
+  }
+
+  /** Removes the entries of a lease that this node has. Needs no leader. */
+  public void removeOwnedBy(Now now, Owner owner) {
+    List<OverlayKey> keys = new ArrayList<>();
+    OverlayKey key = replica.ownedEntries().next(owner, null);
+    while (key != null) {
+      keys.add(key);
+      key = replica.ownedEntries().next(owner, key);
+    }
+    keys.stream().gather(Gatherers.windowFixed(REMOVAL_KEYS)).forEach(some -> remove(now, some));
   }
 
   /**
@@ -498,7 +542,10 @@ public final class TacticalOverlay implements Protocol {
       durability.afterAll(now, waiter);
       return false;
     }
-    durability.store(now, new StateJournal.Changes(deltas), waiter);
+    durability.store(
+        now,
+        writeGuards.isEmpty() ? new StateJournal.Changes(deltas) : replica.guardedChanges(deltas),
+        waiter);
     return true;
   }
 

@@ -6,8 +6,10 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Vote;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +32,25 @@ public interface StateJournal {
   /** The next version of the table of locks. */
   record Locks(LockChanges changes) implements Entry {}
 
-  /** Changes of the shared state. After a crash, either all of them are found or none. */
-  record Changes(List<Delta<OverlayKey, Value.Dictionary>> deltas) implements Entry {
+  /**
+   * Changes of the shared state. After a crash, either all of them are found or none.
+   *
+   * @param guarded the values among them that add to {@link Image#unconfirmed}
+   */
+  record Changes(List<Delta<OverlayKey, Value.Dictionary>> deltas, Map<Dot, Dot> guarded)
+      implements Entry {
     public Changes {
       deltas = List.copyOf(deltas);
     }
+
+    /** Creates changes that are under no lease of this node. */
+    public Changes(List<Delta<OverlayKey, Value.Dictionary>> deltas) {
+      this(deltas, Map.of());
+    }
   }
+
+  /** A majority has the changes of one writer of this node, up to this one. */
+  record Confirmed(Dot upTo) implements Entry {}
 
   /**
    * Writes that were removed by a merge, although other members may never have seen them. They are
@@ -72,6 +87,8 @@ public interface StateJournal {
    * @param locks its copy of the table of locks
    * @param home the swarm to which it belongs
    * @param aside null unless it was a restricted leaf, and has met no other replica since
+   * @param unconfirmed the values that it has written under leases, and that no majority is known
+   *     to have, oldest first. Each maps to the write with which its key had begun to exist
    */
   record Image(
       long incarnation,
@@ -79,7 +96,8 @@ public interface StateJournal {
       CausalStore<OverlayKey, Value.Dictionary> store,
       LockChanges locks,
       Home home,
-      @Nullable Aside aside) {
+      @Nullable Aside aside,
+      Map<Dot, Dot> unconfirmed) {
     public static final Image EMPTY = new Image(0, Vote.NONE, CausalStore.empty());
 
     /**
@@ -104,7 +122,7 @@ public interface StateJournal {
         CausalStore<OverlayKey, Value.Dictionary> store,
         LockChanges locks,
         Home home) {
-      this(incarnation, vote, store, locks, home, null);
+      this(incarnation, vote, store, locks, home, null, Map.of());
     }
 
     /** Creates an image that remembers no swarm. */
@@ -122,7 +140,8 @@ public interface StateJournal {
     }
 
     /**
-     * Returns this image with an entry applied, unless it is {@link Locks}: see {@code LockReplay}.
+     * Returns this image with an entry applied, apart from {@link Locks} (see {@code LockReplay})
+     * and {@link #unconfirmed}.
      */
     public Image with(Entry entry) {
       if (entry instanceof Changes changes) {
@@ -130,14 +149,14 @@ public interface StateJournal {
         for (Delta<OverlayKey, Value.Dictionary> delta : changes.deltas()) {
           after = after.apply(delta);
         }
-        return new Image(incarnation, vote, after, locks, home, aside);
+        return new Image(incarnation, vote, after, locks, home, aside, unconfirmed);
       } else if (entry instanceof Voted promised) {
-        return new Image(incarnation, promised.vote(), store, locks, home, aside);
+        return new Image(incarnation, promised.vote(), store, locks, home, aside, unconfirmed);
       } else if (entry instanceof IncarnationChanged changed) {
         return new Image(
-            Math.max(incarnation, changed.incarnation()), vote, store, locks, home, aside);
+            Math.max(incarnation, changed.incarnation()), vote, store, locks, home, aside, unconfirmed);
       } else if (entry instanceof HomeChanged changed) {
-        return new Image(incarnation, vote, store, locks, changed.home(), aside);
+        return new Image(incarnation, vote, store, locks, changed.home(), aside, unconfirmed);
       }
       return this;
     }

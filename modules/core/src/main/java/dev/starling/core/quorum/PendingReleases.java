@@ -79,7 +79,7 @@ public final class PendingReleases {
     }
     if (release.isComplete() && isKnownSafe(now, changes)) {
       release.spreadOwn(now);
-      copies.handleSecured(changes);
+      copies.handleSecured(now, changes);
       return false;
     }
     release.hurryOwn(now);
@@ -171,7 +171,7 @@ public final class PendingReleases {
   private void end(Now now, Release release, @Nullable VersionVector safe) {
     releases.remove(release);
     if (safe != null) {
-      copies.handleSecured(safe);
+      copies.handleSecured(now, safe);
       quickest.handleMajority(now, release.stalledNanos(), () -> quorum.keepers(safe));
     }
     endedNanos = now.nanos();

@@ -5,6 +5,8 @@ import dev.starling.spring.SwarmBuilderCustomizer;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -61,14 +63,18 @@ final class Program implements AutoCloseable {
     String name = arguments[2];
     Ending ending = Ending.valueOf(arguments[3]);
     Swarm node = ending == Ending.SPRING ? startInSpring(site, name) : site.start(name);
-    if (name.equals("worker")) {
-      OfficeTrial.work(site, node);
-    } else {
-      FleetTrial.work(site, node, name);
+    List<Thread> callers = new ArrayList<>();
+    switch (name) {
+      case "worker" -> OfficeTrial.work(site, node);
+      case "service" -> callers.addAll(ServiceTrial.work(site, node));
+      default -> FleetTrial.work(site, node, name);
     }
     var unused = System.in.read();
     if (ending == Ending.CLOSE) {
       node.close();
+      for (Thread caller : callers) {
+        caller.join();
+      }
     }
     System.exit(0);
   }

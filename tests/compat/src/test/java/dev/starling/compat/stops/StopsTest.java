@@ -3,8 +3,10 @@ package dev.starling.compat.stops;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.swarm.Swarm;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,5 +44,19 @@ class StopsTest {
     for (Harm harm : harms) {
       assertTrue(harm.done() > 0 || harm.lost() > 0, harm.work());
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "KILL", mode = EnumSource.Mode.EXCLUDE)
+  @Execution(ExecutionMode.CONCURRENT)
+  void aServiceLeavesNoAddressAndNoCallerInDoubt(
+      Ending ending, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    Site site = new Site(folder, Stops.freePort());
+    try (Swarm office = site.start("office")) {
+      assertEquals(
+          new ServiceTrial.Remains(Set.of("limited"), true, List.of()),
+          ServiceTrial.run(site, office, ending));
+    }
+    assertTrue(ending != Ending.CLOSE || !site.lines("refused").isEmpty());
   }
 }

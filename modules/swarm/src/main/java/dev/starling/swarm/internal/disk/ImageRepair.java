@@ -52,7 +52,8 @@ final class ImageRepair {
             store,
             image.locks(),
             image.home(),
-            image.aside());
+            image.aside(),
+            image.unconfirmed());
   }
 
   private CausalStore<OverlayKey, Value.Dictionary> repair(

@@ -14,6 +14,7 @@ import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
@@ -95,12 +96,18 @@ public final class JournalRecords {
       case StateJournal.HomeChanged changed -> MoveRecords.encode(changed.home());
       case StateJournal.Superseded _, StateJournal.LeftBehind _ ->
           throw new IllegalArgumentException("superseded state is not part of the journal");
-      case StateJournal.Changes changes -> encodeChanges(changes.deltas());
+      case StateJournal.Changes changes -> encodeChanges(changes);
+      case StateJournal.Confirmed confirmed ->
+          List.of(bytes(GuardRecords.confirmed(confirmed.upTo())));
     };
   }
 
-  private List<byte[]> encodeChanges(List<Delta<OverlayKey, Value.Dictionary>> deltas) {
+  private List<byte[]> encodeChanges(StateJournal.Changes changes) {
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = changes.deltas();
     List<byte[]> all = new ArrayList<>(1);
+    if (!changes.guarded().isEmpty()) { // First, so that no crash leaves a value without it.
+      all.addAll(guarded(changes.guarded()));
+    }
     for (int from = 0; from < deltas.size(); from += MAX_CHANGES_PER_RECORD) {
       int to = Math.min(from + MAX_CHANGES_PER_RECORD, deltas.size());
       out.clear()
@@ -111,6 +118,10 @@ public final class JournalRecords {
       all.add(out.toArray());
     }
     return all;
+  }
+
+  private List<byte[]> guarded(Map<Dot, Dot> values) {
+    return values.isEmpty() ? List.of() : List.of(bytes(GuardRecords.guarded(values)));
   }
 
   private List<byte[]> promise(Vote promise) {
@@ -150,6 +161,7 @@ public final class JournalRecords {
                           : List.<byte[]>of(),
                       MoveRecords.encode(image.home()),
                       AsideRecords.encode(image.aside()),
+                      guarded(image.unconfirmed()),
                       promise(image.vote()),
                       locks(image.locks()))
                   .flatMap(List::stream)
@@ -361,6 +373,7 @@ public final class JournalRecords {
     private final List<Delta<OverlayKey, Value.Dictionary>> parts = new ArrayList<>();
     private final LockRecords locks = new LockRecords();
     private final AsideRecords aside = new AsideRecords();
+    private final GuardRecords guards = new GuardRecords();
     private Home home = Home.NONE;
     private long records;
     private int refused;
@@ -375,7 +388,7 @@ public final class JournalRecords {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
       home = MoveRecords.apply(home, tuple);
-      if (aside.add(tuple) || locks.add(tuple) || tuple.equals(RESTRICTED)) {
+      if (aside.add(tuple) || locks.add(tuple) || guards.add(tuple) || tuple.equals(RESTRICTED)) {
         records++;
         return;
       }
@@ -433,7 +446,7 @@ public final class JournalRecords {
 
     public StateJournal.Image image() {
       return new StateJournal.Image(
-          image.incarnation(), image.vote(), image.store(), locks.table(), home, aside.result());
+          image.incarnation(), image.vote(), image.store(), locks.table(), home, aside.result(), guards.unconfirmed());
     }
 
     /** Returns the number of records that were added. */

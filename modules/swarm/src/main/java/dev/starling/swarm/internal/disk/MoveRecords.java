@@ -146,17 +146,17 @@ public final class MoveRecords {
     throw new IllegalArgumentException("a stored name is no binary");
   }
 
-  private static long number(Term term) {
+  static long number(Term term) {
     if (term instanceof IntegerTerm integer && integer.isLong()) {
       return integer.small();
     }
-    throw new IllegalArgumentException("a number of the stored swarm is no 64-bit integer");
+    throw new IllegalArgumentException("a stored number is no 64-bit integer");
   }
 
-  private static Stream<Term> elements(Term term) {
+  static Stream<Term> elements(Term term) {
     if (term instanceof ListTerm list) {
       return list.elements().stream();
     }
-    throw new IllegalArgumentException("the stored swarm lacks a list");
+    throw new IllegalArgumentException("a stored record lacks a list");
   }
 }

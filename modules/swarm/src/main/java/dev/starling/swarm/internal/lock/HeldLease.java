@@ -57,6 +57,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   private volatile @Nullable Hold hold;
 
   private volatile boolean hasMaximum;
+  private volatile boolean disowned;
   private volatile BooleanSupplier threadHasWritten;
   private volatile BooleanSupplier nodeHasRead = () -> false;
 
@@ -244,6 +245,15 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     if (giveNotice()) {
       tell(LockClient.LEAVING);
     }
+  }
+
+  @Override
+  public void disowned() {
+    disowned = true;
+  }
+
+  boolean mayOwnEntries() {
+    return isExclusive() && !disowned;
   }
 
   private void tell(String why) {

@@ -29,9 +29,9 @@ public final class Session {
     return owner;
   }
 
-  /** Stays true while the node leaves, so that the program can finish its requests. */
+  /** Stays true while a node that leaves gives its program time to finish. */
   public boolean lasts() {
-    return held.isExclusive();
+    return held.mayOwnEntries();
   }
 
   /** Only for the event loop. */
