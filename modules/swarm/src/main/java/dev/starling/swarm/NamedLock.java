@@ -104,10 +104,10 @@ public interface NamedLock {
   Lease acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Same as {@link #acquire} without blocking; write through {@code guardedBy}. Cancelling the future
-   * withdraws the request. So does a timeout, cancellation or other failure anywhere in each chain
-   * of stages that begins with it, unless one of their functions has begun, or a thread has got the
-   * lease. What happens to futures of other origin is not seen, such as a timeout of {@link
+   * Same as {@link #acquire} without blocking; write through {@code guardedBy}. Cancelling the
+   * future withdraws the request. So does a timeout, cancellation or other failure anywhere in each
+   * chain of stages that begins with it, unless one of their functions has begun, or a thread has
+   * got the lease. What happens to futures of other origin is not seen, such as a timeout of {@link
    * CompletableFuture#allOf}.
    *
    * <p>Kotlin's {@code await()} is such a function, and drops the lease if its coroutine is

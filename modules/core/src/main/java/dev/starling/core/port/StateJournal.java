@@ -154,7 +154,13 @@ public interface StateJournal {
         return new Image(incarnation, promised.vote(), store, locks, home, aside, unconfirmed);
       } else if (entry instanceof IncarnationChanged changed) {
         return new Image(
-            Math.max(incarnation, changed.incarnation()), vote, store, locks, home, aside, unconfirmed);
+            Math.max(incarnation, changed.incarnation()),
+            vote,
+            store,
+            locks,
+            home,
+            aside,
+            unconfirmed);
       } else if (entry instanceof HomeChanged changed) {
         return new Image(incarnation, vote, store, locks, changed.home(), aside, unconfirmed);
       }

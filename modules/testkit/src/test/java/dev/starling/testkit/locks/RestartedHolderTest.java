@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.swarm.Lease;
-import dev.starling.testkit.support.ThreeVoters;
 import dev.starling.testkit.Internals;
+import dev.starling.testkit.support.ThreeVoters;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

@@ -49,7 +49,9 @@ public final class OwnedEntries {
         });
   }
 
-  /** The value that a key of a map shows has changed. Returns the lease that has lost it, if any. */
+  /**
+   * The value that a key of a map shows has changed. Returns the lease that has lost it, if any.
+   */
   @Nullable Owner update(
       OverlayKey key, Value.@Nullable Dictionary before, Value.@Nullable Dictionary after) {
     Owner was = isEmpty() ? null : Owner.of(before);

@@ -446,7 +446,13 @@ public final class JournalRecords {
 
     public StateJournal.Image image() {
       return new StateJournal.Image(
-          image.incarnation(), image.vote(), image.store(), locks.table(), home, aside.result(), guards.unconfirmed());
+          image.incarnation(),
+          image.vote(),
+          image.store(),
+          locks.table(),
+          home,
+          aside.result(),
+          guards.unconfirmed());
     }
 
     /** Returns the number of records that were added. */

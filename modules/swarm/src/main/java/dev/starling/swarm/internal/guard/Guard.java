@@ -13,11 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param term null unless a thread works in this term, which can end before the lease
  * @param ofTask whether it guards the work of a job, a shard or a singleton
  */
-public record Guard(
-    Object node,
-    WriteGuard writeGuard,
-    @Nullable TaskTerm term,
-    boolean ofTask) {
+public record Guard(Object node, WriteGuard writeGuard, @Nullable TaskTerm term, boolean ofTask) {
   public Guard(Object node, WriteGuard writeGuard) {
     this(node, writeGuard, null, false);
   }

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** The unfinished calls under the leases of one node, for which their releases wait. Thread-safe. */
+/**
+ * The unfinished calls under the leases of one node, for which their releases wait. Thread-safe.
+ */
 public final class OpenCalls {
   private final Map<CompletableFuture<?>, Predicate<WriteGuard>> open = new ConcurrentHashMap<>();
 

@@ -238,7 +238,9 @@ final class ThreadRecord {
     return !lasting.isEmpty() && lasting.getLast().firstTick > tick;
   }
 
-  /** Returns the lost leases under which this thread has used exactly this key while they lasted. */
+  /**
+   * Returns the lost leases under which this thread has used exactly this key while they lasted.
+   */
   synchronized List<Hold> lostAfterUseOf(OverlayKey key) {
     Use use = uses.get(key);
     return use == null

@@ -2,8 +2,8 @@ package dev.starling.swarm.internal.lock;
 
 import dev.starling.core.api.Token;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.internal.host.Exclusive;
 import dev.starling.swarm.internal.guard.LeaseScope;
+import dev.starling.swarm.internal.host.Exclusive;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -37,7 +37,8 @@ public final class StoreRefusals {
   /** The same if the calling thread holds such a lock. */
   public void checkThread() {
     if (locks.core.followsStore()
-        && (LeaseScope.guards().stream().anyMatch(this::isOfLock) || locks.guards().guardsAllWrites())) {
+        && (LeaseScope.guards().stream().anyMatch(this::isOfLock)
+            || locks.guards().guardsAllWrites())) {
       throw refusal();
     }
   }
