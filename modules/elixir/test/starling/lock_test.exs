@@ -48,7 +48,11 @@ defmodule Starling.LockTest do
   end
 
   test "one that traps exits is told inside run while it has time to stop", %{name: name} do
-    stop = fn -> assert_receive({:EXIT, _, {:lock_lost, ^name, _}}) && :stopped end
+    stop = fn ->
+      assert_receive {:EXIT, _, {:lock_lost, ^name, _}}
+      :stopped
+    end
+
     assert run_until_warned(name, stop) == {:ok, :stopped}
     assert_received {:asked, _, {:unlock, _}}
   end

@@ -48,7 +48,12 @@ defmodule Starling.ShardsTest do
 
   test "shards are declined only when the children of all keep failing", %{name: name} do
     {test, job} = {self(), Job.spec()}
-    crash = fn -> send(test, :crash) && exit(:no_database) end
+
+    crash = fn ->
+      send(test, :crash)
+      exit(:no_database)
+    end
+
     grant(name, [0, 1], 60_000)
 
     start(name, fn

@@ -31,7 +31,12 @@ defmodule Starling.SingletonTest do
 
   test "a permanent child is restarted with a new token, also after a normal end", %{name: name} do
     test = self()
-    start(name, &(send(test, {:token, &1}) && {Job, {test, []}}))
+
+    start(name, fn token ->
+      send(test, {:token, token})
+      {Job, {test, []}}
+    end)
+
     assert_receive {:started, job}
     GenServer.call(job, {:stop, :normal})
     assert_receive {:token, first}
@@ -100,8 +105,9 @@ defmodule Starling.SingletonTest do
     test = self()
 
     init = fn ->
-      Process.flag(:trap_exit, true) ||
-        (send(test, {:started, self()}) && Process.sleep(:infinity))
+      Process.flag(:trap_exit, true)
+      send(test, {:started, self()})
+      Process.sleep(:infinity)
     end
 
     start(name, Job.under(%{id: 1, start: {Agent, :start_link, [init]}}), 1_500)

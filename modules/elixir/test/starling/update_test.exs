@@ -16,7 +16,11 @@ defmodule Starling.UpdateTest do
   end
 
   defp update(options \\ []) do
-    add = fn old -> send(self(), :ran) && old + 1 end
+    add = fn old ->
+      send(self(), :ran)
+      old + 1
+    end
+
     Starling.Map.update(Updating, "m", "k", 0, add, options)
   end
 

@@ -31,7 +31,12 @@ defmodule Starling.WireTest do
     Fake.answer(a, :remaining, {:ok, 5_000})
     start_supervised!({Starling.Client, name: Full, nodes: a})
     test = self()
-    hold = fn _ -> send(test, :inside) && Process.sleep(:infinity) end
+
+    hold = fn _ ->
+      send(test, :inside)
+      Process.sleep(:infinity)
+    end
+
     {_, monitor} = spawn_monitor(fn -> Starling.Lock.run(Full, name, hold) end)
     assert_receive :inside
     fill(a)
