@@ -31,7 +31,7 @@ keep_output_for_data() {
 # launch JAVA JAR ARCHIVE ARGUMENT...: replaces this shell by the command line. ARCHIVE is what class-archive.sh wrote; it
 # may be missing. JAVA_OPTS holds further JVM options, separated by blanks or line breaks.
 launch() {
-  local java=$1 jar=$2 archive=$3 flags options caller=() last=()
+  local java=$1 jar=$2 archive=$3 file flags options caller=() last=()
   shift 3
   # The command that runs under a lock gets the locale and the folder of the caller.
   if [ "${1:-}" = lock ]; then
@@ -67,8 +67,13 @@ launch() {
     flags+=(-Xlog:all=off:stdout "-Xlog:all=warning,jfr+startup=error:stderr")
     keep_output_for_data
   fi
+  # JDK 25.0.3 does not notice a changed jar, and would run the old classes from the archive.
+  for file in "$jar" "${jar%/*}"/lib/*.jar; do
+    [ ! "$file" -nt "$archive" ] || archive=
+  done
   if [ -s "$archive" ]; then
-    # Hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
+    # Not -XX:AOTCache, with which that JDK also loads machine code that crashes on an older processor.
+    # -Xlog hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
     flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable "-Xlog:all=error,cds*=off:stderr")
   fi
   # A JVM does not start with two garbage collectors selected.
