@@ -55,7 +55,8 @@ class ClassArchiveTest {
     Path jar = folder.resolve("program.jar");
     String archive = folder.resolve("classes.jsa").toString();
     buildProgram(jar, "first build");
-    Command.run(new ProcessBuilder("../../scripts/class-archive.sh", JAVA, jar + "", archive), BOUND);
+    Command.run(
+        new ProcessBuilder("../../scripts/class-archive.sh", JAVA, jar + "", archive), BOUND);
     ProcessBuilder launcher =
         new ProcessBuilder("bash", "-c", LAUNCH, "test", JAVA, jar + "", archive, "node");
     launcher.environment().put("JAVA_OPTS", "-Xlog:class+load,aot+codecache*=debug");
@@ -82,7 +83,8 @@ class ClassArchiveTest {
   }
 
   private static void runTool(String name, String... arguments) {
-    assertEquals(0, ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, arguments));
+    assertEquals(
+        0, ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, arguments));
   }
 
   @Test
