@@ -92,9 +92,10 @@ stop TERM a
 # A term is at least the time of its election. With clocks in 2090, only the stored vote leads to a higher one.
 faketime=(/usr/lib/*/faketime/libfaketimeMT.so.1)
 offset=$(($(date -d 2090-01-01 +%s) - $(date +%s)))
-start_in_2090() {
-  LD_PRELOAD=${faketime[0]} FAKETIME=+$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 start "$@"
+in_2090() {
+  LD_PRELOAD=${faketime[0]} FAKETIME=+$offset FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 "$@"
 }
+start_in_2090() { in_2090 start "$@"; }
 mkdir voters
 for node in a b c; do start_in_2090 "$node" "voters/$node" --quorum-size 2; done
 for node in a b c; do await shows "$node" topology '"token":"'; done
@@ -360,50 +361,47 @@ record b register/expected.json maps/vehicles
 java -jar "$jar" leaves --json --url "http://127.0.0.1:${port[b]}" >register/leaves.json
 stop TERM b
 
-# The leader a ends with an update of "taken" that only its disk has, so its term stays open. The next leader then
-# leaves a marker for the removal of that key. It is killed before the receipts of the last calls have gone.
-mkdir atomic
+# The leader a proposes a value for "open" while the others are suspended, and ends. They store the proposal, and are killed
+# before they elect a successor. One entry is owned by a lease that lasts while the files age.
+mkdir proposals
 cat >"$work/Leader.java" <<'JAVA'
 import dev.starling.swarm.*;
 import java.nio.file.*;
 import java.time.Duration;
+import java.util.concurrent.*;
 
 class Leader {
   public static void main(String[] arguments) throws Exception {
-    Swarm swarm = Swarm.builder().name("a@127.0.0.1").cookie("compat").dataDirectory(Path.of("atomic/a"))
+    Swarm swarm = Swarm.builder().name("a@127.0.0.1").cookie("compat").dataDirectory(Path.of("proposals/a"))
         .quorum(dev.starling.core.api.Quorum.majorityOf(3)).start();
     var followers = new java.util.Scanner(System.in).nextLine();
-    var tokens = swarm.map("tokens", String.class, Integer.class);
-    for (String key : new String[] {"kept", "taken"}) tokens.update(key, Duration.ofMinutes(1), old -> 1);
-    try {
-      tokens.update("taken", Duration.ofSeconds(2), old -> {
-        try {
-          return 2 + new ProcessBuilder("sh", "-c", "kill -STOP " + followers).start().waitFor();
-        } catch (Exception e) {
-          throw new IllegalStateException(e);
-        }
-      });
-    } finally {
-      Runtime.getRuntime().halt(tokens.get("taken").equals(java.util.Optional.of(2)) ? 0 : 1);
-    }
+    swarm.map("tokens", String.class, String.class).update("open", Duration.ofMinutes(1), old -> {
+      try {
+        int status = new ProcessBuilder("sh", "-c", "kill -STOP " + followers).start().waitFor();
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> Runtime.getRuntime().halt(status));
+        return "proposed";
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 }
 JAVA
 mkfifo "$work/followers"
-java -cp "$jar" "$work/Leader.java" <>"$work/followers" 2>>"$work/log" &
+in_2090 exec java -XX:TieredStopAtLevel=1 -cp "$jar" "$work/Leader.java" <>"$work/followers" 2>>"$work/log" &
 pid[a]=$!
-await test -f atomic/a/log-1
-for node in b c; do start "$node" "atomic/$node" --voters 3; done
+await test -f proposals/a/log-1
+for node in b c; do start_in_2090 "$node" "proposals/$node" --voters 3; done
 for node in b c; do await shows "$node" voters '\("present".*\)\{3\}'; done
 await shows b topology '"commander":"a@'
-await call b POST 'locks/reserves?ttlMs=1000'
+for key in kept open; do await call b PUT "maps/tokens/$key" '"applied"' 'If-None-Match: *'; done
+lease=$(call b POST 'locks/session?ttlMs=604800000' | sed 's/.*"lease":"\([^"]*\)".*/\1/')
+call b PUT "maps/services/web?ownedBy=$lease" '"Größe ✓"'
+await shows c maps/services web
+java -jar "$jar" backup proposals/backup --url "http://127.0.0.1:${port[b]}"
 echo "${pid[b]} ${pid[c]}" >"$work/followers"
 wait "${pid[a]}"
-stop KILL b c
-for node in b c; do start "$node" "atomic/$node" --voters 3; done
-await call b PUT maps/tokens/kept 2 'If-Match: *'
-call c DELETE maps/tokens/taken '' 'If-Match: *'
-java -jar "$jar" backup atomic/backup --url "http://127.0.0.1:${port[b]}"
-for node in b c; do call "$node" PUT "maps/claims/$node" "\"of $node\"" 'If-None-Match: *'; done
+kill -CONT "${pid[b]}" "${pid[c]}"
+await grep -rq proposed proposals/b proposals/c
 stop KILL b c
 find . \( -name lock -o -name reserve \) -delete
