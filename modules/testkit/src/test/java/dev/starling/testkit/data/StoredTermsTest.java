@@ -184,7 +184,8 @@ class StoredTermsTest {
     }
     plantTerm("b", 2, false);
     for (int i = 0; i < keys; i++) {
-      OverlayKey marker = new OverlayKey(OverlayKind.ANNOTATION, "\037v" + key(i).id().substring(2));
+      OverlayKey marker =
+          new OverlayKey(OverlayKind.ANNOTATION, "\037v" + key(i).id().substring(2));
       plant("b", Item.removal(key(i), 0));
       plant("b", new Item(marker, 2, Value.map(Map.of()), 0, null));
     }
