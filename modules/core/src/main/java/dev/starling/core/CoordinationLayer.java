@@ -86,6 +86,7 @@ final class CoordinationLayer {
               topology.precedeConfirmations(node -> network.links.isWriting(node, Lane.VOTES)));
     }
     comms.preferRelays(later::isRelay);
+    comms.keepBehind(data.overlay.copies()::sendAhead);
     comms.waitForAbsent(config.comms().waitForAbsent(), this::isKnown);
     this.rosters =
         new Rosters(

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,11 @@ public final class CommsManager implements Protocol {
     for (Priority priority : Priority.values()) {
       links.pullFrom(Lane.of(priority), priority == Priority.HIGH ? outbox : outbound);
     }
+  }
+
+  /** Sets what makes writes due before a message to a node, and tells whether there are any. */
+  public void keepBehind(BiPredicate<Now, String> completedWrites) {
+    outbound.keepBehind(completedWrites);
   }
 
   /** Returns the part that carries the messages of topics. */

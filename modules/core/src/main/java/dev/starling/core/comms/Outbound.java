@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,9 @@ final class Outbound implements Source {
   private long incarnation;
   private boolean gathering;
 
+  /** Makes the writes due that a message must not overtake, and tells whether there are any. */
+  private BiPredicate<Now, String> writes = (_, _) -> false;
+
   /** Those who wait for the link to one node. */
   private static final class Hop {
     /** May contain peers that have become idle, or take another path by now. */
@@ -88,8 +92,20 @@ final class Outbound implements Source {
     busy().forEach(peer -> pump(now, peer));
   }
 
+  void keepBehind(BiPredicate<Now, String> completedWrites) {
+    writes = completedWrites;
+  }
+
+  /** Lets the completed writes of this node leave for a neighbor, as far as its link has room. */
+  void sendWritesAhead(Now now, String node) {
+    if (writes.test(now, node)) {
+      links.pull(now, node);
+    }
+  }
+
   /** A message was added to a queue of the peer. It leaves within this call if there is room. */
   void handleQueued(Now now, CommsPeer peer, Priority priority) {
+    sendWritesAhead(now, peer.node);
     busy.add(peer);
     wake(peer);
     peer.row.changed();

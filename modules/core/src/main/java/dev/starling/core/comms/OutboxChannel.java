@@ -140,7 +140,8 @@ public final class OutboxChannel implements Source {
   }
 
   /** The outbox has something for a node. It is asked after this input, or later. */
-  public void wake(String node, Path path) {
+  public void wake(Now now, String node, Path path) {
+    outbound.sendWritesAhead(now, node);
     hops.computeIfAbsent(path.hop(), none -> new Hop()).turns.add(node);
     links.wake(path.hop(), Lane.HIGH);
   }

@@ -488,7 +488,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
       return;
     }
     if (!node.equals(self)) {
-      channel.wake(node, path);
+      channel.wake(now, node, path);
       return;
     }
     StoredMessage message = sender.poll(now, path, Integer.MAX_VALUE);

@@ -147,18 +147,14 @@ class SteadyCallsTest {
   }
 
   @Test
-  void aNodeThatNeitherVotesNorCallsGetsTheResultsInBatchesButSoon() {
+  void aNodeThatNeitherVotesNorCallsGetsEachResultAtOnce() {
     claimSteadily(map("caller"));
-    long before = swarm.link("a", "reader").bytes();
-    int first = made;
 
     for (int round = 0; round < 20; round++) {
       int last = made - 1;
-      swarm.advance(ofMillis(42));
+      swarm.advance(ofMillis(1));
       assertTrue(map("reader").get(last).isPresent());
     }
-    long bytes = (swarm.link("a", "reader").bytes() - before) / (made - first);
-    assertTrue(bytes < 200, "bytes: " + bytes);
   }
 
   @Test

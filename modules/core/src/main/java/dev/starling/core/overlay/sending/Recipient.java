@@ -82,6 +82,9 @@ final class Recipient {
   /** Size of the deltas that were sent to it since one had all that it lacked. */
   private long backlogBytes;
 
+  /** The last result of this node's atomic writes that a delta for it has taken into account. */
+  private VersionVector result = VersionVector.EMPTY;
+
   Recipient(SyncPeer peer) {
     this.peer = peer;
     this.sent = new SentDeltas(peer);
@@ -142,6 +145,16 @@ final class Recipient {
   /** Returns whether it gets the changes of a writer, whatever {@link Fanout} says. */
   boolean wants(Replica writer) {
     return wantsAll || follows(writer);
+  }
+
+  /** Returns whether a result of this node's atomic writes should go with its next delta. */
+  @SuppressWarnings("ReferenceEquality") // Each message asks, and mostly about the same result.
+  boolean mayLack(VersionVector latest) {
+    return latest != result && !peer.isLeafLink() && !peer.expectedVector().covers(latest);
+  }
+
+  void noteResult(VersionVector latest) {
+    result = latest;
   }
 
   /** Returns whether it takes prompts, and is not known to lack changes of other nodes. */
