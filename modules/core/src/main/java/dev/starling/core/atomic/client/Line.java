@@ -29,6 +29,15 @@ final class Line {
   @Nullable AtomicCall running;
   int calls;
 
+  /** How many of the calls may write. */
+  int writers;
+
+  /** The id of the call that came last. */
+  long lastCall;
+
+  /** The calls with a higher id wait until a plain write before them has ended. */
+  long heldAfter = Long.MAX_VALUE;
+
   /** Whether an ordered call has been among the calls. */
   boolean ordered;
 
@@ -104,10 +113,14 @@ final class Line {
     return covered != 0;
   }
 
+  /** Returns whether a call waits for nothing but a turn. */
+  boolean wantsTurn() {
+    return !waiting.isEmpty() && !heldUp && waiting.element().id <= heldAfter;
+  }
+
   /** Returns whether the first call that waits may run in this turn. */
   boolean servesNext(Now now) {
-    return !waiting.isEmpty()
-        && !heldUp
+    return wantsTurn()
         && waiting.element().id <= covered
         && writes < MAX_WRITES
         && (writes == 0 || endNanos - now.nanos() > 0);

@@ -93,6 +93,10 @@ public final class OpenTransaction {
     }
     keys = parts.stream().map(Step::key).toList();
     boolean inTurns = !turns.isEmpty() && turns.keySet().containsAll(keys);
+    if (!inTurns && keys.stream().anyMatch(client.plainWrites()::isOpen)) {
+      takeTurns(now); // They come after the plain writes that this node has made before.
+      return;
+    }
     List<Step> asked =
         parts.stream()
             .map(part -> turns.containsKey(part.key()) ? part.asking(Ask.SWAP) : part)

@@ -84,13 +84,18 @@ public final class OwnedEntries {
     values.forEach((key, value) -> {
       Owner owner = value != null && SharedKey.isShared(key) ? Owner.of(store.get(key)) : null;
       if (owner != null) {
-        throw new OverlayException(
-            OverlayException.Reason.NOT_ALLOWED,
-            ("the entry ends with a lease of the lock \"%s\", and a plain put would make it"
-                    + " outlast that. Write it with ownedBy or an atomic call, or remove it first")
-                .formatted(owner.lock()));
+        throw refusalOfPut(owner);
       }
     });
+  }
+
+  /** Returns the failure of a plain put of an entry that has this owner. */
+  public static OverlayException refusalOfPut(Owner owner) {
+    return new OverlayException(
+        OverlayException.Reason.NOT_ALLOWED,
+        ("the entry ends with a lease of the lock \"%s\", and a plain put would make it"
+                + " outlast that. Write it with ownedBy or an atomic call, or remove it first")
+            .formatted(owner.lock()));
   }
 
   public boolean isEmpty() {

@@ -76,8 +76,10 @@ public final class Deciding {
     }
   }
 
-  /** Throws within a function, unless the write is that of its own key. */
-  static void checkPlainWrite(SharedIndex node, Guards.Write write) {
+  /**
+   * Throws within a function, unless the write is that of its own key. Returns whether one runs.
+   */
+  static boolean checkPlainWrite(SharedIndex node, Guards.Write write) {
     Deciding any = find(node, _ -> true);
     if (any != null) {
       checkOutsideTransaction(node);
@@ -87,6 +89,7 @@ public final class Deciding {
         throw any.refuseOtherKey();
       }
     }
+    return any != null;
   }
 
   /** The same for an atomic call. Libraries nest their caches, so those may use other maps. */

@@ -23,6 +23,7 @@ import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.lock.Session;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.state.OverlayWrites.Route;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,19 +172,23 @@ record NamedCollection(
     OverlayKey place = shared.toOverlayKey();
     Deciding.handlePut(index, shared, entry.ttlMillis());
     Value.Dictionary stored = entry.toStored();
-    return writes.put(place, stored, List.of(index.draft(place, stored)));
+    return writes.put(place, stored, List.of(index.draft(place, stored)), Route.THROUGH_LEADER);
   }
 
   CompletionStage<Boolean> remove(String key) {
+    return remove(key, Route.THROUGH_LEADER);
+  }
+
+  private CompletionStage<Boolean> remove(String key, Route route) {
     SharedKey shared = new SharedKey(kind, name, key);
     Deciding.checkRemoval(index, shared);
     OverlayKey place = shared.toOverlayKey();
-    return writes.remove(place, List.of(index.draft(place, null)));
+    return writes.remove(place, List.of(index.draft(place, null)), route);
   }
 
   /** Removes all entries, also those that cannot be converted. */
   void clear() {
-    keys().keySet().forEach(this::remove);
+    keys().keySet().forEach(key -> remove(key, Route.IN_ORDER));
   }
 
   /** Reports an entry that cannot be converted, and returns an exception that names it. */

@@ -7,10 +7,12 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
+import dev.starling.core.atomic.client.PlainWrite;
 import dev.starling.core.overlay.AckCallback;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.lock.Locks;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,16 @@ import org.jspecify.annotations.Nullable;
 final class OverlayWrites {
   /** Maximum number of writes in a group. Limits the duration of one step of the event loop. */
   static final int MAX_GROUP = 64;
+
+  /** What a write does if atomic calls write its key. */
+  enum Route {
+    /** The leader orders it, unless it is under a lease. */
+    THROUGH_LEADER,
+    /** It stays plain, but follows the writes of its key that wait for the leader. */
+    IN_ORDER,
+    /** It waits for nothing. The function of a call needs that, since later writes wait for it. */
+    AT_ONCE
+  }
 
   private final CoreAccess loop;
   private final SharedIndex index;
@@ -189,15 +202,29 @@ final class OverlayWrites {
 
   /** Same as {@link #write} for one value. The write may become part of a group. */
   CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
-    refusals.checkThread();
-    Deciding.checkPlainWrite(index, () -> List.of(key));
-    return new Put(key, value, drafts).submit();
+    return put(key, value, drafts, Route.AT_ONCE);
+  }
+
+  /** Writes one value of a key that atomic calls may write, too. */
+  CompletionStage<Void> put(
+      OverlayKey key, Value.Dictionary value, List<Draft> drafts, Route route) {
+    return new Put(key, value, drafts, checked(key, route)).submit();
   }
 
   /** Same as {@link #write} for the removal of one key. */
   CompletionStage<Boolean> remove(OverlayKey key, List<Draft> drafts) {
-    return write(
-        0, drafts, (overlay, now, done) -> overlay.remove(now, key.kind(), key.id(), done));
+    return remove(key, drafts, Route.AT_ONCE);
+  }
+
+  /** Removes a key that atomic calls may write, too. */
+  CompletionStage<Boolean> remove(OverlayKey key, List<Draft> drafts, Route route) {
+    return new Removal(key, drafts, checked(key, route)).submit();
+  }
+
+  /** Throws if the calling thread may not write that key. Returns the route that it may take. */
+  private Route checked(OverlayKey key, Route wanted) {
+    refusals.checkThread();
+    return Deciding.checkPlainWrite(index, () -> List.of(key)) ? Route.AT_ONCE : wanted;
   }
 
   /** What remains of a write while it waits for other nodes. It keeps no values in memory. */
@@ -251,7 +278,7 @@ final class OverlayWrites {
           call.whenComplete((done, why) -> {
             if (why != null) {
               index.drop(drafts);
-              fail(performed && waitsForOthers() ? unknownSince(why) : why);
+              fail(performed && waitsForOthers() ? unknownSince(why.getMessage()) : why);
             }
           });
     }
@@ -264,9 +291,9 @@ final class OverlayWrites {
     }
   }
 
-  private static OutcomeUnknownException unknownSince(Throwable why) {
+  private static OutcomeUnknownException unknownSince(@Nullable String why) {
     return new OutcomeUnknownException(
-        "outcome unknown: " + why.getMessage() + "; the write may still reach all nodes");
+        "outcome unknown: " + why + "; the write may still reach all nodes");
   }
 
   /** A write that counts toward the backlog until it is stored or refused. */
@@ -288,6 +315,9 @@ final class OverlayWrites {
         outcome.drafts.clear(); // The node is closing.
       } else {
         leases = guards.present(index, this);
+        if (!leases.isEmpty()) {
+          delayReleases();
+        }
         index.use().noteWrite();
         if (guards.scoped()) {
           index.use().noteRead();
@@ -302,6 +332,9 @@ final class OverlayWrites {
       outcome.failIfTheNodeEnds();
       return outcome.written;
     }
+
+    /** Lets the releases of its leases wait, if they could otherwise overtake it. */
+    void delayReleases() {}
 
     /** See {@link Action}. */
     abstract @Nullable T perform(TacticalOverlay overlay, Now now);
@@ -326,23 +359,37 @@ final class OverlayWrites {
         if (isAbandoned()) {
           release();
           outcome.endAfterInput();
-        } else if (refusal == null) {
-          core.overlay()
-              .under(leases.writeGuards(now), () -> outcome.result = perform(core.overlay(), now));
-          awaitAck(core, now);
-        } else {
+        } else if (refusal != null) {
           refused(new OverlayException(OverlayException.Reason.NOT_ALLOWED, Advice.of(refusal)));
+        } else if (!waitsForLeader(core, now)) {
+          make(core, now);
         }
       } catch (Throwable e) {
         failed(e);
       }
     }
 
+    /** Returns true if the write is now with the atomic calls, which tell how it goes on. */
+    boolean waitsForLeader(SwarmCore core, Now now) {
+      return false;
+    }
+
+    final void make(SwarmCore core, Now now) {
+      core.overlay()
+          .under(leases.writeGuards(now), () -> outcome.result = perform(core.overlay(), now));
+      awaitAck(core, now);
+    }
+
     void awaitAck(SwarmCore core, Now now) {
       if (waitsForOthers() && outcome.failure == null) {
         outcome.performed = true;
-        core.overlay().awaitAck(now, ack, timeout, outcome);
+        core.overlay().awaitAck(now, ack, timeLeft(now), outcome);
       }
+    }
+
+    /** Returns how long it may still wait for other nodes. */
+    Duration timeLeft(Now now) {
+      return timeout;
     }
 
     @Override
@@ -392,21 +439,164 @@ final class OverlayWrites {
     }
   }
 
-  /** A write of one value. Takes the writes behind it in the queue into a group. */
-  private final class Put extends PendingWrite<Void> implements InputQueue.Mergeable {
-    private final OverlayKey key;
-    private final Value.Dictionary value;
-    private @Nullable Group group;
+  /** A put or a removal of one key, which may have to wait for the leader. */
+  private abstract class KeyWrite<T> extends PendingWrite<T> implements PlainWrite {
+    final OverlayKey key;
+    private final Route route;
 
-    Put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
-      super(value.heapBytes(), drafts);
+    /** Null unless atomic calls write its key. */
+    private @Nullable SwarmCore waitsIn;
+
+    private long sinceNanos;
+
+    /** Completes when it no longer waits for earlier writes; null if no release waits for that. */
+    private @Nullable CompletableFuture<Boolean> made;
+
+    KeyWrite(OverlayKey key, long bytes, List<Draft> drafts, Route route) {
+      super(bytes, drafts);
       this.key = key;
-      this.value = value;
+      this.route = route;
+    }
+
+    /** Returns the result of a write that the leader has made. */
+    abstract @Nullable T resultOf(boolean existed);
+
+    @Override
+    public OverlayKey key() {
+      return key;
     }
 
     @Override
     public List<OverlayKey> keys() {
       return List.of(key);
+    }
+
+    @Override
+    public boolean staysPlain() {
+      return route != Route.THROUGH_LEADER || !leases.isEmpty();
+    }
+
+    /** Only an earlier write of its key, which has a draft, can hold up a write under a lease. */
+    @Override
+    void delayReleases() {
+      if (route != Route.AT_ONCE && index.hasDraft(key)) {
+        CompletableFuture<Boolean> own = new CompletableFuture<>();
+        made = own;
+        var _ = outcome.call.whenComplete((_, _) -> own.complete(true));
+        index.use().calls().add(own, leases::includes);
+      }
+    }
+
+    @Override
+    void awaitAck(SwarmCore core, Now now) {
+      super.awaitAck(core, now);
+      CompletableFuture<Boolean> own = made;
+      if (own != null) {
+        loop.afterInput(() -> own.complete(true));
+      }
+    }
+
+    final boolean mayWait(SwarmCore core) {
+      return route != Route.AT_ONCE && core.atomics().writes(key);
+    }
+
+    @Override
+    boolean waitsForLeader(SwarmCore core, Now now) {
+      if (!mayWait(core)) {
+        return false;
+      }
+      waitsIn = core;
+      sinceNanos = now.nanos();
+      boolean taken = core.atomics().client(now).plainWrites().take(now, this);
+      outcome.performed |= taken;
+      return taken;
+    }
+
+    @Override
+    Duration timeLeft(Now now) {
+      return waitsIn == null ? timeout : Duration.ofNanos(Math.max(1, leftNanos(now)));
+    }
+
+    private long leftNanos(Now now) {
+      return TimeUnit.NANOSECONDS.convert(timeout) - (now.nanos() - sinceNanos);
+    }
+
+    /** As any write, it goes on after its timeout. */
+    @Override
+    public long stillWaits(Now now) {
+      if (!waitsForOthers() || outcome.failure != null) {
+        return Long.MAX_VALUE;
+      } else if (leftNanos(now) <= 0) {
+        outcome.unknown(
+            unknownSince(
+                "atomic calls write this key, and the leader has not ordered the write within "
+                    + timeout.toMillis()
+                    + " ms"));
+      }
+      return leftNanos(now);
+    }
+
+    @Override
+    public void counted(Now now, boolean existed, VersionVector written) {
+      SwarmCore core = Objects.requireNonNull(waitsIn);
+      outcome.result = resultOf(existed);
+      done();
+      if (ack == Ack.MAJORITY && core.topology().mandate(now).hasVoters()) {
+        awaitAck(core, now); // As any write, it also confirms the earlier ones of its node.
+      } else if (waitsForOthers() && outcome.failure == null) {
+        core.overlay().stamped().awaitResult(now, ack, timeLeft(now), written, outcome);
+      }
+    }
+
+    @Override
+    public void makePlain(Now now) {
+      try {
+        make(Objects.requireNonNull(waitsIn), now);
+      } catch (RuntimeException e) {
+        failed(e);
+      }
+    }
+  }
+
+  private final class Removal extends KeyWrite<Boolean> {
+    Removal(OverlayKey key, List<Draft> drafts, Route route) {
+      super(key, 0, drafts, route);
+    }
+
+    @Override
+    public Value.@Nullable Dictionary value() {
+      return null;
+    }
+
+    @Override
+    Boolean resultOf(boolean existed) {
+      return existed;
+    }
+
+    @Override
+    Boolean perform(TacticalOverlay overlay, Now now) {
+      return overlay.remove(now, key.kind(), key.id(), this);
+    }
+  }
+
+  /** A write of one value. Takes the writes behind it in the queue into a group. */
+  private final class Put extends KeyWrite<Void> implements InputQueue.Mergeable {
+    private final Value.Dictionary value;
+    private @Nullable Group group;
+
+    Put(OverlayKey key, Value.Dictionary value, List<Draft> drafts, Route route) {
+      super(key, value.heapBytes(), drafts, route);
+      this.value = value;
+    }
+
+    @Override
+    public Value.Dictionary value() {
+      return value;
+    }
+
+    @Override
+    @Nullable Void resultOf(boolean existed) {
+      return null;
     }
 
     @Override
@@ -455,12 +645,12 @@ final class OverlayWrites {
     }
 
     /**
-     * Applies all writes or none. Returns false if one of them was canceled or is not accepted. The
-     * caller then applies them one by one, so that each gets its own outcome.
+     * Applies all writes or none. Returns false if one of them was canceled, is not accepted or may
+     * wait. The caller then applies them one by one, so that each gets its own outcome.
      */
     boolean tryToWrite(SwarmCore core, Now now) {
       for (Put put : puts) {
-        if (put.isAbandoned() || put.refusal(core, now) != null) {
+        if (put.isAbandoned() || put.refusal(core, now) != null || put.mayWait(core)) {
           return false;
         }
       }

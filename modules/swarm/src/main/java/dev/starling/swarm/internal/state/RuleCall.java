@@ -58,6 +58,11 @@ final class RuleCall<R extends @Nullable Object> extends ResultCall<R> {
         data, wait, mode, (on, _) -> new RuleCall<>(data, place, on, mode, rule), translate);
   }
 
+  @Override
+  protected boolean mayWrite() {
+    return rule.kind() != CallKind.READ;
+  }
+
   long argumentBytes() {
     return rule.argumentBytes();
   }
