@@ -13,15 +13,23 @@ import dev.starling.swarm.internal.disk.JournalRecords;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.disk.VirtualDisk;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Reads what the disks of a swarm would have after a power cut now. It asks no node. */
 public final class SyncedKeys {
-  private record Reading(long syncs, CausalStore<OverlayKey, Value.Dictionary> store) {}
+  private record Reading(long syncs, List<byte[]> records, JournalRecords.Replay replay) {
+    boolean isContinuedBy(List<byte[]> later) {
+      return records.size() <= later.size()
+          && IntStream.range(0, records.size())
+              .allMatch(i -> Arrays.equals(records.get(i), later.get(i)));
+    }
+  }
 
   private final VirtualSwarm swarm;
   private final Map<String, Reading> readings = new HashMap<>();
@@ -51,21 +59,27 @@ public final class SyncedKeys {
     VirtualDisk disk = worldOf(swarm).disks().journalFolder(node);
     Reading last = readings.get(node);
     if (last == null || last.syncs() != disk.syncs()) {
-      last = new Reading(disk.syncs(), read(disk));
+      List<byte[]> records = read(disk);
+      // Decoding all records again after each sync would take most of a scenario's time.
+      if (last == null || !last.isContinuedBy(records)) {
+        last = new Reading(0, List.of(), new JournalRecords().new Replay());
+      }
+      records.subList(last.records().size(), records.size()).forEach(last.replay()::add);
+      last = new Reading(disk.syncs(), records, last.replay());
       readings.put(node, last);
     }
-    return last.store();
+    return last.replay().image().store();
   }
 
-  private static CausalStore<OverlayKey, Value.Dictionary> read(VirtualDisk disk) {
+  private static List<byte[]> read(VirtualDisk disk) {
     VirtualDisk copy = new VirtualDisk(new SplittableRandom(0), 512);
     copy.restore(disk.syncedFiles());
-    JournalRecords.Replay replay = new JournalRecords().new Replay();
+    List<byte[]> records = new ArrayList<>();
     try {
-      Journal.open(copy, Options.DEFAULT, replay::add).journal().close();
+      Journal.open(copy, Options.DEFAULT, records::add).journal().close();
     } catch (JournalException e) {
       throw new AssertionError(e);
     }
-    return replay.image().store();
+    return records;
   }
 }
