@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The warning that bases derive from the certificates in their register. */
@@ -73,6 +74,7 @@ class RegisteredCertificatesTest {
   }
 
   @Test
+  @Tag("slow")
   void countsFromTheEndOfTheChainWithTheNoticeOfItsAuthority() {
     List<Vehicle> named = List.of(addBelow(1_825, 59.9), addBelow(1, 0.1));
     addBelow(1_825, 60.1);
@@ -121,6 +123,7 @@ class RegisteredCertificatesTest {
   }
 
   @Test
+  @Tag("slow")
   void anOlderConnectionToAnotherBaseDoesNotBringTheOldCertificateBack() {
     Vehicle old = add(365, 10);
     depot.run(10);

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All code of a program fails in the same way, which is that of a real node. */
@@ -24,6 +25,7 @@ class FailingCallbacksTest {
   }
 
   @Test
+  @Tag("slow")
   void anAssertionErrorEndsNeitherTheSimulationNorTheSubscription() {
     VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.ONE);
     swarm.add("a");

@@ -69,8 +69,10 @@ class OverlayFaultsTest {
               + seed,
           failed.violation());
     }
-    assertEquals(EnumSet.allOf(Fault.class), totals.injected.keySet());
-    assertTrue(totals.unheld > 0, "no seed ever lost the only replica of a write");
+    if (LONG || SEEDS >= 16) {
+      assertEquals(EnumSet.allOf(Fault.class), totals.injected.keySet());
+      assertTrue(totals.unheld > 0, "no seed ever lost the only replica of a write");
+    }
   }
 
   /** Runs seeds in turn: a fixed number of them or, in the long form, for a fixed time. */

@@ -21,6 +21,7 @@ import java.util.Set;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Guava's suites for {@code ConcurrentMap} and {@code Set}, on a real node. */
@@ -42,6 +43,7 @@ class JavaViewsTest {
   }
 
   @Test
+  @Tag("slow")
   void asMapIsAConcurrentMap() {
     TestStringMapGenerator maps =
         new TestStringMapGenerator() {

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +102,7 @@ class AbandonedCallsTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(strings = {"cancel", "value", "failure", "supplier", "dependent"})
+  @Tag("slow")
   void eachCompletionFromOutsideWithdrawsACallThatHasNotLeft(String how) {
     assertEquals(
         Optional.of(1),
@@ -161,6 +163,7 @@ class AbandonedCallsTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
+  @Tag("slow")
   void aNodeThatLeavesFinishesTheCallsThatItHasAccepted(String node) {
     swarm.link(node).roundTrip(ofMillis(20));
     List<CompletableFuture<Integer>> calls =
@@ -186,6 +189,7 @@ class AbandonedCallsTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
+  @Tag("slow")
   void callsThatKeepComingWorkToTheEndAndDoNotDelayIt(String node) {
     List<Object> outcomes = new ArrayList<>();
     keepUpdating(map(node).async(), outcomes);

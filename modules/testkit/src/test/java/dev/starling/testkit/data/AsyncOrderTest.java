@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,7 @@ class AsyncOrderTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5})
+  @Tag("slow")
   void theOrderHoldsThroughFaultsAndBesideOtherNodes(int seed) {
     SplittableRandom random = new SplittableRandom(seed);
     swarm.nodes().forEach(node -> swarm.link(node).roundTrip(ofMillis(1 + random.nextInt(20))));

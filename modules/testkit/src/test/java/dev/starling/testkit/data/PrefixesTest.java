@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,7 @@ class PrefixesTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(strings = {"voter", "observer", "leaf"})
+  @Tag("slow")
   void afterSyncADistantNodeListsWhatHasSucceeded(String kind) {
     String distant = kind.equals("voter") ? "c" : "d";
     if (!kind.equals("voter")) {

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class JournalCrashTest {
   private int lost;
 
   @Test
+  @Tag("slow")
   void syncedRecordsSurviveCrashes() {
     for (long seed = 0; seed < SEEDS; seed++) {
       try {

@@ -106,6 +106,7 @@ class DurableAcksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {A, SPARE, LEAF, RESTRICTED})
+  @Tag("slow")
   void votersWithFullDisksConfirmNothingAndStillServe(String writer) {
     swarm.setRole(SPARE, Role.OBSERVER);
     fleet.start(writer);

@@ -16,6 +16,7 @@ import dev.starling.testkit.support.DurableFleet;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class DurableObserversTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void theyConfirmNothingAfterAllVotersHaveGone(boolean leave) {
     DurableFleet fleet = new DurableFleet(1, true);
     for (String node : List.of(X, Y)) {

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class JobTimestampsTest extends ThreeVoters {
 
   @ParameterizedTest
   @CsvSource({"45, false", "45, true", "3600, false"})
+  @Tag("slow")
   void anOldJobLosesAfterAllClocksWereAhead(int seconds, boolean isLate) {
     swarm.nodes().forEach(node -> swarm.stepClock(node, ofSeconds(seconds)));
     swarm.advance(ofSeconds(70));

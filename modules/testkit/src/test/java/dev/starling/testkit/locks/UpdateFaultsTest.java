@@ -21,7 +21,6 @@ class UpdateFaultsTest {
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 12);
 
   @Test
-  @Tag("smoke")
   void noUpdateThatCountsIsLost() {
     String only = System.getProperty("starling.trouble");
     List<UpdateScenario.Trouble> troubles =

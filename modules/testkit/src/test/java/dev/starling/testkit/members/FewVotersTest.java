@@ -12,6 +12,7 @@ import dev.starling.testkit.VirtualSwarm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,7 @@ class FewVotersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aSlowStartAndASlowRolloutRaiseNoAlarm(boolean disks) {
     found(disks);
     for (String node : NODES) {

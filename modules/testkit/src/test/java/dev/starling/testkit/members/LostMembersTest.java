@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 500, 2_000, 4_000})
+  @Tag("slow")
   void aMemberCanBeReplacedBeforeItIsSuspect(int millis) {
     swarm.start("d");
     swarm.add("f");
@@ -100,6 +102,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @CsvSource({"d, 1", "d, 10", "d, 100", "e, 10"})
+  @Tag("slow")
   void aRestartOrRolloutThatBeganBeforeACrashReplacesNothing(String next, int secondsBefore) {
     swarm.start("d");
     for (int round = 0; round < 2; round++) {
@@ -114,6 +117,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 115, 200})
+  @Tag("slow")
   void aMemberCanBeReplacedAtOnceSoonAfterARolloutWithASurge(int secondsAfter) {
     swarm.add("f");
     swarm.start("d");
@@ -145,6 +149,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 300})
+  @Tag("slow")
   void aMemberThatHasLeftTakesItsOwnPlaceAlsoAfterScalingUp(int secondsAway) {
     swarm.start("d");
     swarm.advance(WHILE.multipliedBy(2));
@@ -159,6 +164,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aMemberCanBeReplacedAtOnceSoonAfterAnOutageOfAnother(boolean restarts) {
     swarm.start("d");
     swarm.advance(WHILE.multipliedBy(2));
@@ -199,6 +205,7 @@ class LostMembersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 250, 500, 750})
+  @Tag("slow")
   void aMemberThatHasJoinedJustBeforeAConnectionClosesReplacesNothing(int millis) {
     swarm.start("d");
     swarm.advance(WHILE.plusMillis(millis));

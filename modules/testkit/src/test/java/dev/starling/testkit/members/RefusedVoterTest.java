@@ -16,6 +16,7 @@ import dev.starling.testkit.VirtualSwarm;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class RefusedVoterTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aMistypedSwarmNameStopsTheRollout(boolean listsHosts) {
     this.listsHosts = listsHosts;
     found();

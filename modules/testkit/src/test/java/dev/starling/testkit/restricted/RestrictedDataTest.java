@@ -80,6 +80,7 @@ class RestrictedDataTest extends RestrictedFleet {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aLeafThatStartsOutOfRangeIsReadyOnlyWithTheDataOfItsBase(boolean restricted) {
     rights = restricted ? rights : Rights.ALL;
     start(A, TRUCK);
@@ -155,6 +156,7 @@ class RestrictedDataTest extends RestrictedFleet {
 
   @ParameterizedTest
   @ValueSource(ints = {-5, 0, 5})
+  @Tag("slow")
   void theLaterWriteWinsWhateverTheClockOfTheLeafShows(int hours) {
     swarm.add(TRUCK);
     swarm.stepClock(TRUCK, ofHours(hours));
@@ -208,6 +210,7 @@ class RestrictedDataTest extends RestrictedFleet {
   }
 
   @Test
+  @Tag("slow")
   void aRepeatThroughAnotherBaseRevivesNothing() {
     start(A, B, TRUCK);
     for (List<String> order : List.of(List.of(A, B), List.of(B, A))) {

@@ -60,6 +60,7 @@ class TlsBeamTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'tlsv1.3'", "'tlsv1.2'"})
+  @Tag("smoke")
   void connectsInBothDirections(String version) throws Exception {
     try (Beam beam = Beam.start(ERL, COOKIE, epmd.port(), certificates.erlArguments(version));
         DistPeer peer = tlsPeer()) {
@@ -111,7 +112,6 @@ class TlsBeamTest {
 
   /** Uses several JVM and Erlang nodes with global, pg and gossip. */
   @Test
-  @Tag("smoke")
   void formsASwarmOverTls() throws Exception {
     String a = "a@127.0.0.1";
     String b = "b@127.0.0.1";

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,7 +97,6 @@ class ReadmeTest {
   }
 
   @Test
-  @Tag("smoke")
   void oneOfThreeInstancesRunsTheJobAndSeesAllAdditions() throws Exception {
     DocumentedProgram stock =
         DocumentedProgram.compile("Stock", STOCK.formatted(javaOfTheReadme(1)), folder);

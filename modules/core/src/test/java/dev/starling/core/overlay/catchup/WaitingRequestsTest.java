@@ -9,6 +9,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.OverlayBench;
 import dev.starling.crdt.VersionVector;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members ask for a snapshot while all places are taken by members that make no progress. */
@@ -79,6 +80,7 @@ class WaitingRequestsTest {
   }
 
   @Test
+  @Tag("slow")
   void aReceiverThatHasTimedOutIsServedWhenTheStuckOnesAreDropped() {
     takeAllPlaces();
     join("late");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +89,7 @@ class AbridgedVectorsTest {
 
   @ParameterizedTest
   @CsvSource({"100, 200", "20000, 1", "2, 10000"})
+  @Tag("slow")
   void similarVectorsCostFewEntries(int names, int starts) {
     VersionVector common = history(names, starts);
     VersionVector ofLeaf =

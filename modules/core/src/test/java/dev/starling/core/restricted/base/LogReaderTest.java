@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,7 @@ class LogReaderTest {
   }
 
   @Test
+  @Tag("slow")
   void readersOfAnySpeedEndWithTheLastValues() {
     Random random = new Random(1);
     List<LogReader> readers =
@@ -213,6 +215,7 @@ class LogReaderTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "0, true", "24, false", "24, true"})
+  @Tag("slow")
   void eachKeyWaitsForOnePassThroughTheBusyKeysWhoeverElseLags(int others, boolean removes) {
     for (int i = 0; i < 2; i++) {
       List<Integer> waits = longestWaits(others, removes);
@@ -222,6 +225,7 @@ class LogReaderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void withoutRoomForNotesAnOwnKeyWaitsForTwoPassesAndABusyOneForThree(boolean removes) {
     assertEquals(ChangeLogs.MAX_NOTES, reserveAllNotes());
     for (int i = 0; i < 2; i++) {
