@@ -117,10 +117,10 @@ class HiddenEntriesTest {
     try (ServedNode old = start("old")) {
       update(old);
       backup = text(old, "GET backup?format=2", "");
-      List<OverlayKey> terms = hidden(old).stream().filter(it -> it.id().charAt(1) == 't').toList();
-      assertFalse(terms.isEmpty());
+      List<OverlayKey> ofBallot = List.of(AtomicEntries.HEAD, AtomicEntries.TIP);
+      assertTrue(hidden(old).containsAll(ofBallot));
       text(old, "POST restore?mode=" + mode, backup);
-      assertTrue(hidden(old).containsAll(terms));
+      assertTrue(hidden(old).containsAll(ofBallot));
     }
     try (ServedNode fresh = start("new")) {
       text(fresh, "POST restore?mode=" + mode, backup);

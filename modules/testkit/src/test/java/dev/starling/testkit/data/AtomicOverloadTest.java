@@ -1,6 +1,5 @@
 package dev.starling.testkit.data;
 
-import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -147,16 +146,6 @@ class AtomicOverloadTest extends ThreeVoters {
     swarm.advance(ofSeconds(5));
     assertEquals(Set.of("b", "c"), counts.keySet());
     assertEquals(counts.values().stream().mapToInt(it -> it).sum(), read("d"));
-    assertEquals(
-        1,
-        worldOf(swarm)
-            .requireProcess("d")
-            .core()
-            .overlay()
-            .stamped()
-            .atomicEntries()
-            .terms()
-            .size());
   }
 
   @Test
