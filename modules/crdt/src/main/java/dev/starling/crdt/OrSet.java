@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * @param <E> an immutable type whose {@code hashCode} is the same on every replica
  */
 public final class OrSet<E> {
-  /** The author of a {@linkplain #received received} set, recognized by its identity. */
-  private static final Author NOBODY = new Author.Named(Replica.of(""));
-
   private final Author author;
   private final DotTrie live;
   private final CausalContext seen;
@@ -78,10 +75,8 @@ public final class OrSet<E> {
   }
 
   /**
-   * Restores a set that was sent or stored. It has no replica, because adding to it under the
-   * replica of the original would use dots twice. Merge it with your own set or with {@link
-   * #empty()}, or call {@link #withReplica}; until then additions throw an {@link
-   * IllegalStateException}.
+   * Restores a set that was sent or stored. Like a set from {@link #empty()}, it chooses
+   * the replicas of its additions itself, so each reader may add to its copy.
    *
    * @param additions see {@link #additions}
    * @param context see {@link #context}
@@ -95,7 +90,7 @@ public final class OrSet<E> {
       }
       live = live.plus(leaf(addition.getValue(), addition.getKey()));
     }
-    return new OrSet<>(NOBODY, live, context);
+    return new OrSet<>(new SystemAuthor(), live, context);
   }
 
   private static Leaf leaf(Object element, Dot dot) {
@@ -108,20 +103,6 @@ public final class OrSet<E> {
     SortedMap<Dot, E> additions = new TreeMap<>();
     live.forEach(leaf -> additions.put(leaf.dot(), (E) leaf.key));
     return additions;
-  }
-
-  @SuppressWarnings("ReferenceEquality")
-  private boolean hasReplica() {
-    return author != NOBODY;
-  }
-
-  private Author nextAuthor() {
-    if (!hasReplica()) {
-      throw new IllegalStateException(
-          "a received set has no replica; merge it into your own set, or call withReplica;"
-              + " without an own set, use OrSet.empty().merge(received)");
-    }
-    return author.ofAddition(seen);
   }
 
   /** Returns an equal set that another replica changes. */
@@ -148,7 +129,7 @@ public final class OrSet<E> {
    */
   public OrSet<E> add(E element) {
     int hash = hash(element);
-    Author next = nextAuthor();
+    Author next = author.ofAddition(seen);
     Replica replica = next.replica();
     long counter = seen.nextCounter(replica);
     Leaf added = new Leaf(element, hash, replica, counter);
@@ -203,14 +184,8 @@ public final class OrSet<E> {
     return size() == 0;
   }
 
-  /**
-   * Returns the merge of both sets. This set's replica changes the result, or that of the other set
-   * if this one was {@linkplain #received received}.
-   */
+  /** Returns the merge of both sets. This set's replica changes the result. */
   public OrSet<E> merge(OrSet<E> that) {
-    if (!hasReplica() && that.hasReplica()) {
-      return that.merge(this);
-    }
     if (that.seen.isEmpty()) {
       return this;
     }
@@ -269,7 +244,7 @@ public final class OrSet<E> {
    */
   public Delta<E> addDelta(E element) {
     int hash = hash(element);
-    Replica replica = nextAuthor().replica();
+    Replica replica = author.ofAddition(seen).replica();
     Leaf added = new Leaf(element, hash, replica, seen.nextCounter(replica));
     return new Delta<>(hash, added, leavesOf(element, hash), null);
   }

@@ -168,7 +168,7 @@ class SystemAuthorTest {
   }
 
   private static OrSet<Integer> restored(OrSet<Integer> set) {
-    return OrSet.<Integer>empty().merge(OrSet.<Integer>received(set.additions(), set.context()));
+    return OrSet.received(set.additions(), set.context());
   }
 
   private static int entries(OrSet<?> set) {

@@ -206,6 +206,34 @@ class TypeRefTest {
   }
 
   @Test
+  void additionsToCopiesOfOneSentSetAreAllKept() {
+    TypeRef<OrSet<String>> sets = new TypeRef<>() {};
+    for (OrSet<String> empty : List.<OrSet<String>>of(OrSet.empty(), OrSet.empty(Replica.of("a")))) {
+      OrSet<String> original = empty.add("a");
+      Value sent = Value.from(original);
+      OrSet<String> first = sets.decode(sent).add("b");
+      OrSet<String> second = sets.decode(sent).add("c").remove("a");
+      OrSet.Delta<String> third = sets.decode(sent).addDelta("d");
+
+      assertEquals(
+          Set.of("b", "c", "d", "e"),
+          first.merge(second).merge(third).merge(original.add("e")).elements());
+    }
+  }
+
+  @Test
+  void aSetThatIsReadChangedAndWrittenAgainDoesNotGrowItsContext() {
+    TypeRef<OrSet<Integer>> sets = new TypeRef<>() {};
+    Value stored = Value.from(OrSet.empty());
+    for (int i = 0; i < 100; i++) {
+      stored = Value.from(sets.decode(stored).add(i));
+    }
+
+    assertEquals(100, sets.decode(stored).size());
+    assertEquals(1, sets.decode(stored).context().vector().toMap().size());
+  }
+
+  @Test
   void setsTheirDeltasAndRegistersCanBeSent() {
     TypeRef<OrSet<Price>> sets = new TypeRef<>() {};
     TypeRef<OrSet.Delta<Price>> deltas = new TypeRef<>() {};
@@ -222,8 +250,6 @@ class TypeRefTest {
     assertEquals(a.merge(change), b.merge(deltas.decode(deltas.encode(change))));
     assertReadBack(sets, withGap);
     assertEquals(Set.of(two), b.merge(sets.decode(Value.from(a.remove(one)))).elements());
-    assertThrows(IllegalStateException.class, () -> sets.decode(Value.from(a)).add(one));
-    assertEquals(Replica.of("b"), sets.decode(Value.from(a)).merge(b).replica());
     assertReadBack(
         new TypeRef<LwwRegister<Price>>() {},
         LwwRegister.of(one, HybridClock.of(Replica.of("a", 7), () -> 1_800_000_000_000L)));
