@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the subtypes of a sealed interface apart. A record is recognized by its components. Only if
- * another subtype fits them too, or all are optional, its map gets the key {@code @type} with its
+ * another subtype fits them too, or none is required, its map gets the key {@code @type} with its
  * simple name.
  */
 final class SealedTypes {
@@ -25,12 +25,11 @@ final class SealedTypes {
   }
 
   /**
-   * Returns whether a record has components, and requires none of them. A reader's version of it
-   * may have none of these, and then knows it only by its tag.
+   * Returns whether a record requires no component. A reader's version of it may have none at all,
+   * and then knows it only by its tag. So does a BEAM node, where an empty map matches every map.
    */
-  static boolean hasOnlyOptional(Class<?> record) {
-    List<RecordType.Component> components = RecordType.of(record).components();
-    return !components.isEmpty() && components.stream().allMatch(RecordType.Component::isOptional);
+  static boolean requiresNothing(Class<?> record) {
+    return RecordType.of(record).components().stream().allMatch(RecordType.Component::isOptional);
   }
 
   /**

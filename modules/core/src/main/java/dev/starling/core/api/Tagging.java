@@ -76,7 +76,7 @@ final class Tagging {
         return false; // Another subtype has the same simple name.
       }
       helps |=
-          with && (!without || fitsOthers(parent, plain) || SealedTypes.hasOnlyOptional(record));
+          with && (!without || fitsOthers(parent, plain) || SealedTypes.requiresNothing(record));
     }
     return helps;
   }

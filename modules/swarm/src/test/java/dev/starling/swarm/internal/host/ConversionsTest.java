@@ -87,6 +87,33 @@ class ConversionsTest {
   }
 
   @Test
+  void aRecordWithoutComponentsIsTaggedAlsoOverAStoredEmptyMap() {
+    Value tagged = Value.from(Map.of("@type", "Rest"));
+    Codec<Old.Task> tasks = Codec.of(Old.Task.class);
+
+    assertEquals(tagged, Conversions.toValue(new Old.Rest()));
+    assertEquals(Value.list(tagged), Conversions.toValue(List.of(new Old.Rest())));
+    assertEquals(tagged, tasks.encode(new Old.Rest()));
+    assertEquals(tagged, tasks.encodeOver(Value.from(Map.of()), new Old.Rest()));
+  }
+
+  sealed interface Signal {
+    record Stop() implements Signal {}
+  }
+
+  enum Stop implements Signal {
+    NOW
+  }
+
+  @Test
+  void aRecordWithoutComponentsGetsNoTagThatNamesAnotherSubtypeToo() {
+    Signal stop = new Signal.Stop();
+
+    assertEquals(stop, Conversions.toValue(stop).as(Signal.class));
+    assertEquals(stop, Codec.of(Signal.class).encode(stop).as(Signal.class));
+  }
+
+  @Test
   void aRecordWithOnlyOptionalComponentsReachesAReaderThatHasNoneOfThem() {
     Grown.Task rest = new Grown.Rest(Optional.of(5));
 
