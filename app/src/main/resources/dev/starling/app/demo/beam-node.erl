@@ -12,7 +12,8 @@ Report = fun() -> io:format("nodes ~s~n", [lists:join(" ", [atom_to_list(N) || N
 Hear = fun
   (<<"heartbeat::", Term/binary>>) ->
     case catch binary_to_term(Term) of
-      #{node := Node} when is_atom(Node), Node =/= node() -> net_kernel:connect_node(Node);
+      #{node := Node} = Map when map_size(Map) =:= 1, is_atom(Node), Node =/= node() ->
+        net_kernel:connect_node(Node);
       _ -> ignored
     end;
   (_) -> ignored

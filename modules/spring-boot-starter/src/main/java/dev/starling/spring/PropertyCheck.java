@@ -67,6 +67,7 @@ final class PropertyCheck {
   /** The options of {@code starling node} that are not the name of a property. */
   static final Set<String> NODE_OPTIONS =
       Set.of(
+          "authenticated-gossip",
           "broadcast-only",
           "data-dir",
           "gossip-port",

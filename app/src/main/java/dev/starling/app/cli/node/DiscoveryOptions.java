@@ -90,6 +90,14 @@ public final class DiscoveryOptions {
   private boolean broadcastOnly;
 
   @Option(
+      names = "--authenticated-gossip",
+      fallbackValue = "true",
+      description =
+          "gossip: speak libcluster's AuthenticatedGossip, with the secret or else the cookie as"
+              + " key. All nodes need it, and clocks that agree within 30 s.")
+  private boolean authenticatedGossip;
+
+  @Option(
       names = "--gossip-secret",
       paramLabel = "SECRET",
       converter = Secret.class,
@@ -306,6 +314,9 @@ public final class DiscoveryOptions {
     }
     if (broadcastOnly) {
       options.put("broadcast-only", "true");
+    }
+    if (authenticatedGossip) {
+      options.put("authenticated-gossip", "true");
     }
     return options;
   }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds nodes on the local network by UDP multicast or broadcast: each node sends its name every
- * few seconds. Compatible with BEAM nodes that use {@code Cluster.Strategy.Gossip} of libcluster.
+ * few seconds. Compatible with BEAM nodes that use {@code Cluster.Strategy.Gossip} of libcluster,
+ * or its {@linkplain Builder#authenticated AuthenticatedGossip}.
  * Immutable; can be started any number of times.
  *
  * <pre>{@code
@@ -42,6 +43,7 @@ public final class Gossip implements DiscoveryStrategy {
   private final boolean broadcastOnly;
   private final @Nullable InetAddress broadcastAddress;
   private final @Nullable String secret;
+  private final boolean authenticated;
   private final OptionalLong seed;
 
   private Gossip(Builder builder) {
@@ -59,6 +61,7 @@ public final class Gossip implements DiscoveryStrategy {
     this.networkInterface = builder.networkInterface;
     this.broadcastOnly = builder.broadcastOnly || isEverybody;
     this.secret = builder.secret;
+    this.authenticated = builder.authenticated;
     this.seed = builder.seed;
   }
 
@@ -136,6 +139,10 @@ public final class Gossip implements DiscoveryStrategy {
     return secret;
   }
 
+  boolean authenticated() {
+    return authenticated;
+  }
+
   /** Returns a new random source for the intervals between heartbeats. */
   RandomGenerator newRandom() {
     return seed.isPresent() ? new SplittableRandom(seed.getAsLong()) : new SplittableRandom();
@@ -152,6 +159,7 @@ public final class Gossip implements DiscoveryStrategy {
     private @Nullable String networkInterface;
     private boolean broadcastOnly;
     private @Nullable String secret;
+    private boolean authenticated;
     private OptionalLong seed = OptionalLong.empty();
 
     private Builder() {}
@@ -217,6 +225,17 @@ public final class Gossip implements DiscoveryStrategy {
         throw new IllegalArgumentException("gossip-secret: the value " + why.get());
       }
       this.secret = secret;
+      return this;
+    }
+
+    /**
+     * Whether to speak libcluster's {@code AuthenticatedGossip} instead of its {@code Gossip}. The
+     * two do not hear each other. Heartbeats are then encrypted and authenticated with the {@link
+     * #secret}, or without one with the cookie. The clocks of the nodes must agree within 30 s, and
+     * the hosts in their names must resolve. Default: false.
+     */
+    public Builder authenticated(boolean authenticated) {
+      this.authenticated = authenticated;
       return this;
     }
 

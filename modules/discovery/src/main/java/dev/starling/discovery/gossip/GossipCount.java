@@ -12,7 +12,7 @@ public enum GossipCount {
   OWN,
   /** Datagrams that are not heartbeats. */
   MALFORMED,
-  /** Datagrams that were not encrypted with the secret of this node. */
+  /** Datagrams that were not encrypted with the key of this node, or have a wrong time. */
   WRONG_SECRET,
   /** Heartbeats of nodes with another cookie. */
   WRONG_COOKIE,

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A heartbeat: the bytes {@code heartbeat::}, followed by <code>#{node => 'name@host'}</code> in
- * Erlang's external term format. Starling adds <code>{@literal <<"proof">>} => Binary</code>, which
- * other nodes ignore. Since anyone on the network can send a heartbeat, the decoder accepts only
+ * Erlang's external term format. Starling adds <code>{@literal <<"proof">>} => Binary</code>, and
+ * sends a {@linkplain #copyForBeam copy} without it. Since anyone on the network can send a heartbeat, the decoder accepts only
  * maps of a few atoms and binaries.
  *
  * <p>The tags are defined in the chapter "External Term Format" of the ERTS User's Guide. OTP 25
@@ -41,10 +41,21 @@ final class Heartbeat {
   private static final int ATOM_UTF8_EXT = 118;
   private static final int SMALL_ATOM_UTF8_EXT = 119;
 
-  private static final int MAX_ATOM_BYTES = 4 * 255;
+  static final int MAX_ATOM_BYTES = 4 * 255;
   private static final int MAX_ATOM_HEADER_BYTES = 3;
   private static final int MAP_HEADER_BYTES = 6;
   private static final int BINARY_HEADER_BYTES = 5;
+
+  private static final byte[] COPY_START =
+      ByteBuffer.allocate(PREFIX.length + MAP_HEADER_BYTES + MAX_ATOM_HEADER_BYTES + KEY.length)
+          .put(PREFIX)
+          .put((byte) VERSION)
+          .put((byte) MAP_EXT)
+          .putInt(1)
+          .put((byte) ATOM_UTF8_EXT)
+          .putShort((short) KEY.length)
+          .put(KEY)
+          .array();
 
   /** More than there are now, so that later versions can add some. */
   private static final int MAX_KEYS = 8;
@@ -74,6 +85,21 @@ final class Heartbeat {
     byte[] bytes = new byte[out.position()];
     out.get(0, bytes);
     return bytes;
+  }
+
+  /**
+   * Returns a heartbeat without a proof, since libcluster 3.6.1 accepts no second key. Its key has
+   * a length of two bytes in UTF-8, which each Erlang node reads and none writes. So Starling nodes
+   * can tell it from the heartbeat of a BEAM node, and do not answer each other's copies for ever.
+   */
+  static byte[] copyForBeam(String node) {
+    ByteBuffer out = ByteBuffer.allocate(MAX_BYTES).put(COPY_START);
+    putAtom(out, node.getBytes(StandardCharsets.UTF_8));
+    return Arrays.copyOf(out.array(), out.position());
+  }
+
+  static boolean isCopyForBeam(byte[] datagram) {
+    return startsWith(datagram, COPY_START);
   }
 
   private static void putAtom(ByteBuffer out, byte[] utf8) {
@@ -150,8 +176,12 @@ final class Heartbeat {
 
   /** Returns whether {@code datagram} starts with the prefix of a heartbeat. */
   static boolean hasPrefix(byte[] datagram) {
-    return datagram.length >= PREFIX.length
-        && Arrays.equals(datagram, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    return startsWith(datagram, PREFIX);
+  }
+
+  private static boolean startsWith(byte[] datagram, byte[] start) {
+    return datagram.length >= start.length
+        && Arrays.equals(datagram, 0, start.length, start, 0, start.length);
   }
 
   private static @Nullable String readAtom(ByteBuffer in) {

@@ -15,6 +15,7 @@ final class HeartbeatDiagnostics {
   static final int MAX_REPORTS = 32;
 
   private static final String NOT_DISTRIBUTED = "nonode@nohost";
+  private static final String SAME_KIND = "; set --authenticated-gossip on all nodes or on none";
 
   private final Set<String> reported = new HashSet<>();
   private long lastNanos;
@@ -44,6 +45,9 @@ final class HeartbeatDiagnostics {
   @Nullable String unreadable(InetAddress sender, byte[] datagram, boolean hasSecret) {
     String start = "heartbeats from " + sender.getHostAddress();
     String end = "; set the same --gossip-secret on all nodes";
+    if (AuthenticatedHeartbeats.hasForm(datagram)) {
+      return once(start + " are ignored: they are authenticated" + SAME_KIND);
+    }
     if (hasSecret && Heartbeat.decode(datagram) != null) {
       return once(start + " are ignored: it uses no gossip secret, and this node does" + end);
     }
@@ -55,6 +59,27 @@ final class HeartbeatDiagnostics {
             + " cannot be read: it uses "
             + (hasSecret ? "another gossip secret" : "a gossip secret, and this node does not")
             + end);
+  }
+
+  /** Explains a datagram that authenticated gossip refuses. Returns null if it needs no report. */
+  @Nullable String notAuthentic(InetAddress sender, byte[] datagram) {
+    String start = "heartbeats from " + sender.getHostAddress();
+    if (AuthenticatedHeartbeats.hasForm(datagram)) {
+      return once(
+          start
+              + " cannot be read: it uses another key; set the same --gossip-secret on all nodes,"
+              + " or none and the same cookie");
+    }
+    return Heartbeat.hasPrefix(datagram) || SealedHeartbeat.hasValidLength(datagram)
+        ? once(start + " are ignored: they are not authenticated" + SAME_KIND)
+        : null;
+  }
+
+  /** Explains an authentic heartbeat with a wrong time. Returns null if this was reported. */
+  @Nullable String otherTime(InetAddress sender) {
+    return once(
+        "heartbeats from %s are ignored: their time is more than %s s from this node's; synchronize the clocks"
+            .formatted(sender.getHostAddress(), AuthenticatedHeartbeats.MAX_SKEW_MILLIS / 1_000));
   }
 
   /** Explains a heartbeat whose sender has another cookie. Returns null if this was reported. */

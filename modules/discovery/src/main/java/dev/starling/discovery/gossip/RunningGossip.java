@@ -1,5 +1,8 @@
 package dev.starling.discovery.gossip;
 
+import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Accepted;
+import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Reading;
+import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Refused;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.Throttle;
@@ -7,12 +10,14 @@ import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.CookieSource;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.Selector;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,6 +66,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final DiscoveryContext context;
   private final RandomGenerator random;
   private final @Nullable SealedHeartbeat encryption;
+  private final @Nullable AuthenticatedHeartbeats authentication;
   private final Selector selector;
   private final Thread thread = Daemons.create("starling-gossip", this::run);
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
@@ -77,6 +83,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private long nextReadNanos = System.nanoTime();
   private long nextHeartbeatNanos;
   private long lastHeartbeatNanos;
+  private long lastBeamNanos = System.nanoTime() - SightingFilter.VALIDITY.toNanos();
 
   /** When BEAM nodes were last answered. */
   private final Map<String, Long> answered = new BoundedMap<>(SightingFilter.MAX_NAMES, true);
@@ -88,11 +95,24 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     this.context = context;
     this.random = gossip.newRandom();
     String secret = gossip.secret();
-    this.encryption = secret == null ? null : new SealedHeartbeat(secret);
+    this.encryption = secret == null || gossip.authenticated() ? null : new SealedHeartbeat(secret);
+    this.authentication =
+        gossip.authenticated() ? new AuthenticatedHeartbeats(this::secrets) : null;
     this.selector = selector;
   }
 
+  private List<byte[]> secrets() {
+    String secret = gossip.secret();
+    return secret == null
+        ? ((CookieSource) context).cookiesInUtf8()
+        : List.of(secret.getBytes(StandardCharsets.UTF_8));
+  }
+
   static RunningGossip start(Gossip gossip, DiscoveryContext context) throws DiscoveryException {
+    if (gossip.authenticated() && gossip.secret() == null && !(context instanceof CookieSource)) {
+      throw new DiscoveryException(
+          "authenticated gossip needs a secret, or the context that the node has passed");
+    }
     try {
       Selector selector = Selector.open();
       RunningGossip running = new RunningGossip(gossip, context, selector);
@@ -162,9 +182,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       GossipSocket current = currentSocket();
       if (!context.isLeaf() && pace.trySend(lastHeartbeatNanos, nowNanos)) {
         lastHeartbeatNanos = nowNanos;
-        byte[] proof = HeartbeatProof.create(context, current.sourceAddresses());
-        byte[] plain = new Heartbeat(context.localNode(), proof).encode();
-        current.send(encryption == null ? plain : encryption.encrypt(plain));
+        announce(current, nowNanos);
         increment(GossipCount.SENT);
       }
       report(
@@ -179,6 +197,25 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       closeSocket();
       report("cannot send heartbeats, trying again: " + Causes.describe(e));
     }
+  }
+
+  /** The first copy lets running BEAM nodes dial at once. Later ones are sent only beside them. */
+  private void announce(GossipSocket on, long nowNanos) throws IOException {
+    String node = context.localNode();
+    if (authentication != null) {
+      on.send(authentication.seal(node, System.currentTimeMillis()));
+      return;
+    }
+    byte[] proof = HeartbeatProof.create(context, on.sourceAddresses());
+    on.send(encrypted(new Heartbeat(node, proof).encode()));
+    if (count(GossipCount.SENT) == 0
+        || nowNanos - lastBeamNanos < SightingFilter.VALIDITY.toNanos()) {
+      on.send(encrypted(Heartbeat.copyForBeam(node)));
+    }
+  }
+
+  private byte[] encrypted(byte[] plain) {
+    return encryption == null ? plain : encryption.encrypt(plain);
   }
 
   /** Returns the socket. Reopens it if it is closed or the network interfaces have changed. */
@@ -228,6 +265,10 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       increment(GossipCount.WRONG_INTERFACE);
       return;
     }
+    if (authentication != null) {
+      handleAuthenticated(datagram, authentication.read(datagram.bytes, System.currentTimeMillis()));
+      return;
+    }
     byte[] plain = datagram.bytes;
     if (encryption != null) {
       byte[] opened = encryption.decrypt(plain);
@@ -238,6 +279,9 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       }
       plain = opened;
     }
+    if (Heartbeat.isCopyForBeam(plain)) {
+      return;
+    }
     long nowNanos = System.nanoTime();
     if (repeated.canSkip(plain, nowNanos)) {
       countHeard(plain, nowNanos);
@@ -246,6 +290,22 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     }
     if (repeated.areMany()) {
       nextReadNanos = nowNanos + BATCH_NANOS;
+    }
+  }
+
+  private void handleAuthenticated(GossipSocket.Received datagram, Reading reading) {
+    switch (reading) {
+      case Accepted(String node) ->
+          handlePlain(datagram, new Heartbeat(node, new byte[0]).encode(), System.nanoTime());
+      case Refused.NOT_AUTHENTIC -> {
+        increment(GossipCount.WRONG_SECRET);
+        reportOnce(useless.notAuthentic(datagram.source, datagram.bytes));
+      }
+      case Refused.OTHER_TIME -> {
+        increment(GossipCount.WRONG_SECRET);
+        reportOnce(useless.otherTime(datagram.source));
+      }
+      case Refused.REPEATED -> {}
     }
   }
 
@@ -265,12 +325,19 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     } else if (heartbeat.proof.length > 0 && !HeartbeatProof.isValid(context, heartbeat)) {
       increment(GossipCount.WRONG_COOKIE);
       reportOnce(useless.otherCookie(datagram.source, node));
-    } else if (heartbeat.proof.length == 0 && encryption == null) {
-      handleUnproven(node);
-    } else {
-      boolean isSource =
-          heartbeat.proof.length == 0 || HeartbeatProof.includes(heartbeat, datagram.source);
+    } else if (heartbeat.proof.length > 0) {
+      boolean isSource = HeartbeatProof.includes(heartbeat, datagram.source);
       handleHeartbeat(plain, node, isSource ? datagram.source : null, nowNanos);
+    } else if (authentication != null) {
+      // Anybody can pass such a heartbeat on, so its source is not where to dial.
+      handleHeartbeat(plain, node, null, nowNanos);
+    } else {
+      lastBeamNanos = nowNanos;
+      if (encryption == null) {
+        handleUnproven(node);
+      } else {
+        handleHeartbeat(plain, node, datagram.source, nowNanos);
+      }
     }
   }
 

@@ -15,6 +15,7 @@ public final class GossipProvider implements DiscoveryProvider {
   private static final String MULTICAST_INTERFACE = "multicast-if";
   private static final String BROADCAST_ONLY = "broadcast-only";
   private static final String SECRET = "gossip-secret";
+  private static final String AUTHENTICATED = "authenticated-gossip";
 
   /** For {@link java.util.ServiceLoader}. */
   public GossipProvider() {}
@@ -27,7 +28,7 @@ public final class GossipProvider implements DiscoveryProvider {
   @Override
   public Set<String> options() {
     return Set.of(
-        PORT, MULTICAST_ADDRESS, MULTICAST_TTL, MULTICAST_INTERFACE, BROADCAST_ONLY, SECRET);
+        PORT, MULTICAST_ADDRESS, MULTICAST_TTL, MULTICAST_INTERFACE, BROADCAST_ONLY, SECRET, AUTHENTICATED);
   }
 
   @Override
@@ -41,6 +42,7 @@ public final class GossipProvider implements DiscoveryProvider {
         ttl -> builder.multicastTtl(number(MULTICAST_TTL, ttl, "a number from 0 to 255")));
     options.ifPresent(MULTICAST_INTERFACE, builder::networkInterface);
     options.ifPresent(SECRET, builder::secret);
+    builder.authenticated(options.flag(AUTHENTICATED));
     return builder.broadcastOnly(options.flag(BROADCAST_ONLY)).build();
   }
 

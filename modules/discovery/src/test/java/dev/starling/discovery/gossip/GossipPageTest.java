@@ -33,14 +33,17 @@ class GossipPageTest {
       kinds.add(example.group(1));
       proven += HeartbeatProof.isValid(new GossipRecorder("b@127.0.0.1"), heartbeat) ? 1 : 0;
     }
-    assertEquals(List.of("heartbeat", "heartbeat", "heartbeat", "sealed"), kinds);
+    assertEquals(List.of("heartbeat", "heartbeat", "heartbeat", "heartbeat", "sealed"), kinds);
+    String copy = HexFormat.of().formatHex(Heartbeat.copyForBeam("a@127.0.0.1"));
+    assertTrue(page().replace(" ", "").contains(copy));
     assertEquals(1, proven, "examples with a valid proof");
   }
 
   @Test
   void limitsMatchTheCode() throws Exception {
     String page = page();
-    assertTrue(page.contains("| datagram | 1,158 bytes, sealed 1,184 |"));
+    assertTrue(page.contains("| datagram | 1,158 bytes, sealed 1,184, authenticated 1,061 |"));
+    assertEquals(1_061, AuthenticatedHeartbeats.MAX_BYTES);
     assertEquals(1_158, Heartbeat.MAX_BYTES);
     assertEquals(1_184, SealedHeartbeat.MAX_BYTES);
     assertTrue(page.contains("| names remembered | 8,192 |"));

@@ -37,6 +37,7 @@ class GossipProviderTest {
     assertEquals("233.252.1.32", gossip.multicastAddress().getHostAddress());
     assertEquals(1, gossip.multicastTtl());
     assertFalse(gossip.broadcastOnly());
+    assertFalse(gossip.authenticated());
     assertNull(gossip.networkInterface());
     assertNull(gossip.secret());
   }
@@ -51,7 +52,9 @@ class GossipProviderTest {
                 "multicast-ttl", "0",
                 "multicast-if", "eth0",
                 "broadcast-only", "true",
+                "authenticated-gossip", "true",
                 "gossip-secret", "s3cret"));
+    assertTrue(gossip.authenticated());
     assertEquals(45000, gossip.port());
     assertEquals("239.1.2.3", gossip.multicastAddress().getHostAddress());
     assertEquals(0, gossip.multicastTtl());
@@ -88,6 +91,7 @@ class GossipProviderTest {
     "multicast-ttl, 256, a number from 0 to 255",
     "multicast-ttl, -1, a number from 0 to 255",
     "multicast-if, ' ', the name or an address of a network interface",
+    "authenticated-gossip, maybe, true or false",
     "broadcast-only, maybe, true or false",
     "gossip-secret, '', at least one character",
   })

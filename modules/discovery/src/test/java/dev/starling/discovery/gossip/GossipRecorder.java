@@ -2,6 +2,7 @@ package dev.starling.discovery.gossip;
 
 import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.swarm.discovery.DiscoveryContext;
+import dev.starling.swarm.internal.host.CookieSource;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /** Records the results of a gossip strategy. */
-final class GossipRecorder implements DiscoveryContext {
+final class GossipRecorder implements DiscoveryContext, CookieSource {
   private static final Duration BOUND = Duration.ofSeconds(20);
 
   /** Shared, because a cookie computes the key for its proofs only once, in milliseconds. */
@@ -27,6 +28,9 @@ final class GossipRecorder implements DiscoveryContext {
 
   /** The names as they were reported. A test that holds its lock stops the strategy. */
   final List<String> order = new ArrayList<>();
+
+  /** The addresses that were reported as places to dial. */
+  final Queue<InetAddress> sources = new ConcurrentLinkedQueue<>();
 
   boolean isLeaf;
 
@@ -72,6 +76,17 @@ final class GossipRecorder implements DiscoveryContext {
   @Override
   public byte[] authenticate(byte[] data) {
     return cookie.authenticate(data);
+  }
+
+  @Override
+  public List<byte[]> cookiesInUtf8() {
+    return List.of(cookie.toUtf8());
+  }
+
+  @Override
+  public void found(String name, Duration holds, InetAddress source) {
+    sources.add(source);
+    found(name, holds);
   }
 
   @Override

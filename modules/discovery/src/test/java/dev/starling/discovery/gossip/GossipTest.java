@@ -12,10 +12,12 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.net.StandardSocketOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -165,6 +167,65 @@ class GossipTest {
           "the heartbeat is counted", () -> gossip.count(GossipCount.WRONG_COOKIE) > wrong);
     }
     assertEquals(Set.of(), a.found().keySet());
+  }
+
+  @Test
+  void copiesWithoutAProofAreSentOnlyAtTheStartAndBesideABeamNode() throws Exception {
+    try (MulticastSocket beam = new MulticastSocket(port);
+        DatagramSocket sender = socket()) {
+      beam.joinGroup(
+          new InetSocketAddress(Gossip.DEFAULT_MULTICAST_ADDRESS, 0),
+          NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress()));
+      beam.setSoTimeout(20_000);
+      RunningGossip a = start(gossip(), new GossipRecorder("a@127.0.0.1"));
+      start(gossip(), new GossipRecorder("b@127.0.0.1"));
+      assertEquals(List.of(true, false, true, true, true), proofsOfA(beam, 5));
+      assertEquals(0, a.count(GossipCount.UNPROVEN), "b is no BEAM node");
+
+      send(sender, new Heartbeat("beam@127.0.0.1", new byte[0]).encode());
+      for (int heartbeats = 0; proofsOfA(beam, 1).getFirst(); heartbeats++) {
+        assertTrue(heartbeats < 10, "no copy follows");
+      }
+    }
+  }
+
+  /** Returns for each of the next heartbeats of {@code a} whether it has a proof. */
+  private static List<Boolean> proofsOfA(DatagramSocket socket, int count) throws IOException {
+    List<Boolean> proofs = new ArrayList<>();
+    while (proofs.size() < count) {
+      var packet = new DatagramPacket(new byte[Heartbeat.MAX_BYTES], Heartbeat.MAX_BYTES);
+      socket.receive(packet);
+      Heartbeat heard = Heartbeat.decode(Arrays.copyOf(packet.getData(), packet.getLength()));
+      if (heard.node.equals("a@127.0.0.1")) {
+        proofs.add(heard.proof.length > 0);
+      }
+    }
+    return proofs;
+  }
+
+  @Test
+  void authenticatedGossipFindsOnlyNodesWithItsKeyAndExplainsTheOthers() throws Exception {
+    GossipRecorder a = new GossipRecorder("a@127.0.0.1");
+    GossipRecorder plain = new GossipRecorder("plain@127.0.0.1");
+    start(gossip().authenticated(true), a);
+    start(gossip(), plain);
+    start(gossip().authenticated(true), new GossipRecorder("b@127.0.0.1"));
+    start(gossip().authenticated(true), new GossipRecorder("c@127.0.0.1").cookie("crumbs"));
+    var late = new AuthenticatedHeartbeats(a::cookiesInUtf8);
+    try (DatagramSocket socket = socket()) {
+      send(socket, late.seal("late@127.0.0.1", System.currentTimeMillis() - 60_000));
+    }
+    a.awaitFound("b@127.0.0.1");
+    GossipRecorder.until("all causes are reported", () -> a.failures().size() >= 3);
+    GossipRecorder.until("the other kind is reported", () -> !plain.failures().isEmpty());
+
+    assertEquals(Set.of("b@127.0.0.1"), a.found().keySet());
+    assertEquals(List.of(), List.copyOf(a.sources), "the source address is not authenticated");
+    assertEquals(Set.of(), plain.found().keySet());
+    for (String cause : List.of("another key", "not authenticated", "synchronize the clocks")) {
+      assertTrue(a.failures().toString().contains(cause), a.failures().toString());
+    }
+    assertTrue(plain.failures().toString().contains("--authenticated-gossip"));
   }
 
   private static List<String> withoutSenders(GossipRecorder node) {

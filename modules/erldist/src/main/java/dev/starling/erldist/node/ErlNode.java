@@ -106,6 +106,11 @@ public final class ErlNode implements AutoCloseable {
     return core.context().name().name();
   }
 
+  /** Returns the cookies that are valid now. The first is the one that this node proves. */
+  public List<Cookie> cookies() {
+    return cookies.get();
+  }
+
   /** Authenticates data outside of a connection, see {@link Cookie#authenticate}. */
   public byte[] authenticate(byte[] data) {
     return cookies.get().get(0).authenticate(data);

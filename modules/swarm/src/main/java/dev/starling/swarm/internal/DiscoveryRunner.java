@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.Discovery;
@@ -8,6 +9,7 @@ import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.CookieSource;
 import dev.starling.swarm.internal.host.MemberLists;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.host.Providers;
@@ -144,7 +146,7 @@ final class DiscoveryRunner implements AutoCloseable {
   record LocalNode(ErlNode node, int epmdPort, boolean isLeaf) {}
 
   private record Context(DiscoveryStrategy strategy, String label, LocalNode place, Reports reports)
-      implements DiscoveryContext, MemberLists {
+      implements DiscoveryContext, MemberLists, CookieSource {
     @Override
     public String localNode() {
       return place.node.name();
@@ -163,6 +165,11 @@ final class DiscoveryRunner implements AutoCloseable {
     @Override
     public boolean isAuthentic(byte[] data, byte[] code) {
       return place.node.isAuthentic(data, code);
+    }
+
+    @Override
+    public List<byte[]> cookiesInUtf8() {
+      return place.node.cookies().stream().map(Cookie::toUtf8).toList();
     }
 
     @Override

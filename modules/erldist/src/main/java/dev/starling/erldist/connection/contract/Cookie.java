@@ -110,6 +110,11 @@ public final class Cookie {
     }
   }
 
+  /** Returns the cookie as Elixir has its text, for protocols that derive a key from that. */
+  public byte[] toUtf8() {
+    return new String(bytes, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_8);
+  }
+
   /** Checks the answer of a peer to a challenge, in constant time. */
   public boolean verifies(ByteBuf answer, int challenge) {
     return MessageDigest.isEqual(ByteBufUtil.getBytes(answer), digest(challenge));
