@@ -179,15 +179,19 @@ class SealedValuesTest {
   void whatFitsNoOtherSubtypeKeepsItsForm() {
     record Plain(New.Halt declared, int count) {}
     for (Object sent :
-        List.of(
-            new Old.Unload(),
-            new Plain(new New.Halt(), 1),
-            List.of(new Old.Unload(), New.Light.OFF))) {
+        List.of(new Plain(new New.Halt(), 1), List.of(New.Light.OFF))) {
       undeclared(sent).stream()
           .filter(value -> !(value instanceof Value.Dictionary map && map.find("id").isPresent()))
           .forEach(value -> assertEquals(Value.from(sent), value));
     }
     assertEquals(Value.map(Map.of()), Value.from(new New.Halt()));
+  }
+
+  @Test
+  void theOnlyOrderWithoutFieldsIsTaggedToo() {
+    for (Value value : undeclared(new Old.Unload())) {
+      assertEquals("Unload", value.as(Map.class).get("@type"));
+    }
   }
 
   @Test
