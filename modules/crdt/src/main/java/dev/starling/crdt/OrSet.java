@@ -75,8 +75,8 @@ public final class OrSet<E> {
   }
 
   /**
-   * Restores a set that was sent or stored. Like a set from {@link #empty()}, it chooses
-   * the replicas of its additions itself, so each reader may add to its copy.
+   * Restores a set that was sent or stored. Like a set from {@link #empty()}, it chooses the
+   * replicas of its additions itself, so each reader may add to its copy.
    *
    * @param additions see {@link #additions}
    * @param context see {@link #context}

@@ -270,7 +270,8 @@ enum ValueWriter {
     if (own.kind == Kind.RECORD
         && RecordType.of(own.raw).struct == null
         && !map.entries().containsKey(SealedTypes.TAG)
-        && (SealedTypes.fitting(leaves, map).size() > 1 || (SealedTypes.requiresNothing(own.raw)
+        && (SealedTypes.fitting(leaves, map).size() > 1
+            || (SealedTypes.requiresNothing(own.raw)
                 && SealedTypes.find(leaves, SealedTypes.withTag(map, own.raw)) != null))) {
       map = SealedTypes.withTag(map, own.raw);
     }

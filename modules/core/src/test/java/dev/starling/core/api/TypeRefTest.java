@@ -208,7 +208,8 @@ class TypeRefTest {
   @Test
   void additionsToCopiesOfOneSentSetAreAllKept() {
     TypeRef<OrSet<String>> sets = new TypeRef<>() {};
-    for (OrSet<String> empty : List.<OrSet<String>>of(OrSet.empty(), OrSet.empty(Replica.of("a")))) {
+    for (OrSet<String> empty :
+        List.<OrSet<String>>of(OrSet.empty(), OrSet.empty(Replica.of("a")))) {
       OrSet<String> original = empty.add("a");
       Value sent = Value.from(original);
       OrSet<String> first = sets.decode(sent).add("b");

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds nodes on the local network by UDP multicast or broadcast: each node sends its name every
  * few seconds. Compatible with BEAM nodes that use {@code Cluster.Strategy.Gossip} of libcluster,
- * or its {@linkplain Builder#authenticated AuthenticatedGossip}.
- * Immutable; can be started any number of times.
+ * or its {@linkplain Builder#authenticated AuthenticatedGossip}. Immutable; can be started any
+ * number of times.
  *
  * <pre>{@code
  * Swarm.builder().discovery(Gossip.defaults()).start();

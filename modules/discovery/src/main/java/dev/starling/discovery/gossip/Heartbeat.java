@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A heartbeat: the bytes {@code heartbeat::}, followed by <code>#{node => 'name@host'}</code> in
  * Erlang's external term format. Starling adds <code>{@literal <<"proof">>} => Binary</code>, and
- * sends a {@linkplain #copyForBeam copy} without it. Since anyone on the network can send a heartbeat, the decoder accepts only
- * maps of a few atoms and binaries.
+ * sends a {@linkplain #copyForBeam copy} without it. Since anyone on the network can send a
+ * heartbeat, the decoder accepts only maps of a few atoms and binaries.
  *
  * <p>The tags are defined in the chapter "External Term Format" of the ERTS User's Guide. OTP 25
  * and earlier encode an atom as ATOM_EXT, later releases as SMALL_ATOM_UTF8_EXT; all of them decode

@@ -266,7 +266,8 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       return;
     }
     if (authentication != null) {
-      handleAuthenticated(datagram, authentication.read(datagram.bytes, System.currentTimeMillis()));
+      handleAuthenticated(
+          datagram, authentication.read(datagram.bytes, System.currentTimeMillis()));
       return;
     }
     byte[] plain = datagram.bytes;

@@ -28,7 +28,13 @@ public final class GossipProvider implements DiscoveryProvider {
   @Override
   public Set<String> options() {
     return Set.of(
-        PORT, MULTICAST_ADDRESS, MULTICAST_TTL, MULTICAST_INTERFACE, BROADCAST_ONLY, SECRET, AUTHENTICATED);
+        PORT,
+        MULTICAST_ADDRESS,
+        MULTICAST_TTL,
+        MULTICAST_INTERFACE,
+        BROADCAST_ONLY,
+        SECRET,
+        AUTHENTICATED);
   }
 
   @Override

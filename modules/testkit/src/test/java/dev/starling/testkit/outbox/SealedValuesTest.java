@@ -178,8 +178,7 @@ class SealedValuesTest {
   @Test
   void whatFitsNoOtherSubtypeKeepsItsForm() {
     record Plain(New.Halt declared, int count) {}
-    for (Object sent :
-        List.of(new Plain(new New.Halt(), 1), List.of(New.Light.OFF))) {
+    for (Object sent : List.of(new Plain(new New.Halt(), 1), List.of(New.Light.OFF))) {
       undeclared(sent).stream()
           .filter(value -> !(value instanceof Value.Dictionary map && map.find("id").isPresent()))
           .forEach(value -> assertEquals(Value.from(sent), value));

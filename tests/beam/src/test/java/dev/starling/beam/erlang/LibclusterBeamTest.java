@@ -25,7 +25,6 @@ class LibclusterBeamTest {
   private static final String COOKIE = "the-cookie-of-both-nodes";
   private static final String JVM = "jvm@127.0.0.1";
 
-
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
