@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** Raxol's guide "Distributed Swarm" in Java, with two nodes in one process. */
 public class Guide {
@@ -23,20 +22,15 @@ public class Guide {
     return Swarm.builder().name(name).cookie(COOKIE).discovery(Epmd.hosts(BASE)).start();
   }
 
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     try (Swarm base = start(BASE);
         Swarm scout = start(SCOUT)) {
-      // Node monitoring
-      await(() -> !base.monitor().healthy().isEmpty());
-      System.out.println("health: " + base.monitor().health(SCOUT).orElseThrow().status());
+      // Node monitoring: a node that has started knows its swarm
+      System.out.println("health: " + scout.monitor().health(BASE).orElseThrow().status());
 
       // Topology and election: the longest-running node commands
-      await(() -> base.topology().role() == Role.COMMANDER && base.topology().nodeCount() == 2);
-      System.out.println("commander: " + base.topology().commander().orElseThrow().node());
-      // A new member counts as an observer until it has told its role
-      await(() -> base.topology().nodes().stream().noneMatch(it -> it.role() == Role.OBSERVER));
-      base.topology().promote(SCOUT, Role.WINGMATE).toCompletableFuture().join();
-      await(() -> scout.topology().role() == Role.WINGMATE);
+      System.out.println("commander: " + scout.topology().commander().orElseThrow().node());
+      scout.topology().promote(SCOUT, Role.COMMANDER).toCompletableFuture().join();
       System.out.println("role: " + scout.topology().role());
 
       // CRDTs: each change returns a new value
@@ -60,12 +54,6 @@ public class Guide {
       var sent = base.comms().send(SCOUT, Map.of("order", "return"), Priority.CRITICAL);
       System.out.println("outcome: " + sent.completion().toCompletableFuture().join().kind());
       System.out.println("link: " + base.comms().quality(SCOUT));
-    }
-  }
-
-  static void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(10);
     }
   }
 }

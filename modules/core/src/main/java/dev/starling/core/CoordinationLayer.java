@@ -63,6 +63,7 @@ final class CoordinationLayer {
             network.punctuality,
             new Contacts(
                 network.discovery,
+                startsEmpty,
                 () -> network.connector.isContacting() || network.peers.isAnyoneJoining(),
                 () -> network.connector.isBeingAdmitted(startsEmpty),
                 network.connector::isAnyoneSilent,

@@ -1,6 +1,8 @@
 package dev.starling.core;
 
 import dev.starling.core.grant.RightsAccess;
+import dev.starling.core.lifecycle.Arrival;
+import dev.starling.core.lifecycle.Introductions;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -22,6 +24,7 @@ final class MembershipLayer {
   final OwnIncarnation incarnation;
   final PartialView view;
   final SessionManager sessions;
+  final Introductions introductions;
   final Lifecycle lifecycle;
   final JournalStatus storage;
 
@@ -100,6 +103,16 @@ final class MembershipLayer {
             start.protocols(),
             (now, node) ->
                 coordination.topology.participation(now).stageOf(node) == Profile.Stage.GONE);
+    this.introductions =
+        new Introductions(
+            self,
+            config.health().downAfter(),
+            network.peers,
+            network.monitor,
+            network.connector,
+            view,
+            coordination.topology,
+            network.output);
     this.lifecycle =
         new Lifecycle(
             network.peers,
@@ -111,6 +124,13 @@ final class MembershipLayer {
             coordination.atomics,
             delivery.labels,
             new LastMessages(coordination.comms, delivery.topics),
+            new Arrival(
+                introductions,
+                network.peers,
+                network.monitor.members(),
+                network.connector,
+                data.overlay,
+                coordination.topology),
             start.problems(),
             config.topology(),
             start.journal() != null);

@@ -18,6 +18,7 @@ import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.JoinMessage;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
@@ -192,6 +193,7 @@ public final class SwarmCore implements Timed {
         .add(coordination.locks, LockMessage.class, coordination.locks::handleMessage)
         .add(coordination.atomics, AtomicMessage.class, coordination.atomics::handleMessage)
         .add(delivery.labels, LabelMessage.class, delivery.labels::handleMessage)
+        .add(membership.introductions, JoinMessage.class, membership.introductions::handleMessage)
         .add(membership.lifecycle);
     if (ready != null) {
       protocols.add(ready);

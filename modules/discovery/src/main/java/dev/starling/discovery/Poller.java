@@ -1,11 +1,13 @@
 package dev.starling.discovery;
 
+import dev.starling.discovery.internal.EmptyListException;
 import dev.starling.discovery.internal.Options;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.MemberLists;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -168,15 +170,23 @@ public final class Poller implements DiscoveryStrategy.Running {
     } catch (RejectedExecutionException e) {
       return null; // Closed.
     }
+    String problem;
+    boolean isAnswered = false;
     try {
       attempt.get(timing.timeout.toNanos(), TimeUnit.NANOSECONDS);
-      return names.problem();
+      problem = names.problem();
+      isAnswered = true;
     } catch (TimeoutException e) {
       attempt.cancel(true);
-      return "no answer within " + timing.timeout.toMillis() + " ms";
+      problem = "no answer within " + timing.timeout.toMillis() + " ms";
     } catch (ExecutionException e) {
-      return detail(e);
+      problem = detail(e);
+      isAnswered = e.getCause() instanceof EmptyListException;
     }
+    if (problem != null && (isAnswered || names.hasAny()) && context instanceof MemberLists lists) {
+      notifyContext(lists::answered);
+    }
+    return problem;
   }
 
   private @Nullable Void pollSource(Names names) throws Exception {
@@ -262,6 +272,12 @@ public final class Poller implements DiscoveryStrategy.Running {
         names.add(name);
       }
       notifyContext(() -> context.found(name, timing.validFor));
+    }
+
+    boolean hasAny() {
+      synchronized (names) {
+        return !names.isEmpty();
+      }
     }
 
     private synchronized void note(String what) {

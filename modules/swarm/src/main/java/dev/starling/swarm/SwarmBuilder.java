@@ -759,12 +759,15 @@ public final class SwarmBuilder {
 
   /**
    * Starts the node. When this method returns, the node accepts connections, is registered with
-   * EPMD, and discovery is running. Unless it is a {@link #leaf}, it also has the shared data of
-   * its swarm, or has {@linkplain #discoveryGrace searched} in vain for other nodes. It does not
-   * wait for a majority.
+   * EPMD, and discovery is running. Unless it is a {@link #leaf}, it also knows the swarm that it
+   * has joined, or has {@linkplain #discoveryGrace searched} in vain for other nodes. It knows each
+   * running member that its first peer knew, their roles, the commander if there is one, and the
+   * confirmed writes that those members have. It waits up to 3 s for members that do not answer,
+   * and not for a majority.
    *
    * <p>The start fails after a minute without progress, counted from the end of the search. A
-   * {@link #joinOnly} node waits for its swarm until the thread is interrupted. Refusals by other
+   * {@link #joinOnly} node waits for its swarm until the thread is interrupted. An empty node with
+   * voters fails after a minute if DNS, Kubernetes or Tailscale never answers. Refusals by other
    * nodes do not fail the start if the data directory has data or a list of voters. The transfer of
    * the data may take as long as it advances, and goes on after a broken connection.
    *

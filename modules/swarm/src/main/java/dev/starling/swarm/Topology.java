@@ -91,7 +91,9 @@ public interface Topology {
    * the other nodes have received the assignment. {@code WINGMATE} puts the node last, and makes it
    * give up the command.
    *
-   * @return completes when this node has applied the assignment; fails with an {@link
+   * @return completes when this node has applied the assignment. With {@code COMMANDER}, it
+   *     completes when that node commands; at once while no quorum can be reached; and after two
+   *     leases or 10 s at the latest, also if another node still commands. Fails with an {@link
    *     IllegalArgumentException} if {@code node} is not a known Starling node, and with an {@link
    *     IllegalStateException} that gives the reason if the assignment could not have its effect
    */

@@ -1,6 +1,7 @@
 package dev.starling.core.dial;
 
 import dev.starling.core.dial.Candidate.Standing;
+import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,14 @@ public final class DialSelection {
     if (candidate != null && candidate.is(Standing.DEFERRED)) {
       candidate.dialAt(now.nanos());
       dialDeferred(node);
+    }
+  }
+
+  /** Dials a stranger that is known to be needed, without the delay of a first dial. */
+  public void hurry(Now now, String node) {
+    Candidate candidate = candidates.get(node);
+    if (candidate != null && candidate.isIdle() && candidate.isUntriedStranger()) {
+      candidate.dialAt(now.nanos());
     }
   }
 
@@ -156,6 +165,15 @@ public final class DialSelection {
   public boolean isUnneeded(String node) {
     Candidate candidate = candidates.get(node);
     return candidate != null && candidate.is(Standing.UNNEEDED);
+  }
+
+  /** Returns whether the first dial of a node is planned or in progress, and has not failed. */
+  public boolean awaitsFirstDial(String node) {
+    Candidate candidate = candidates.get(node);
+    return candidate != null
+        && !candidate.is(Standing.DEFERRED)
+        && (candidate.isUntriedStranger()
+            || candidate.attempts.failure() == DialFailure.SUPERSEDED);
   }
 
   /** Returns whether a node is connected or is being dialed. */

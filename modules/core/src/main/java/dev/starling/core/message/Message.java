@@ -19,6 +19,7 @@ public sealed interface Message
         LabelMessage,
         ProblemMessage,
         RosterMessage,
+        JoinMessage,
         FeedMessage,
         LockMessage,
         AtomicMessage,

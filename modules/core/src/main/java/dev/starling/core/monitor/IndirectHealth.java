@@ -4,6 +4,7 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.config.HealthConfig;
+import dev.starling.core.message.JoinMessage;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -100,6 +101,24 @@ public final class IndirectHealth {
       member.heardBy(relay);
       monitor.alive(now, member);
     }
+  }
+
+  /**
+   * A peer has named a member when this node started. That counts as one sign of life.
+   *
+   * @return whether it was added; false if this node knows better
+   */
+  public boolean handleIntroduced(Now now, JoinMessage.Member named, String peer) {
+    String node = named.node();
+    if (members.get(node) != null || ignores(node) || ended.contains(now, node, named.creation())) {
+      return false;
+    }
+    joinRelayed(now, node, named.creation(), named.incarnation(), peer, false, false);
+    MonitoredNode member = members.get(node);
+    if (member != null && named.suspect()) {
+      monitor.setStatus(now, member, NodeStatus.SUSPECT);
+    }
+    return member != null;
   }
 
   /**

@@ -6,9 +6,11 @@ import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Records whether the discovery strategies work. */
 public final class DiscoveryStatus {
@@ -18,6 +20,9 @@ public final class DiscoveryStatus {
 
   /** The strategies whose first search has no result yet. */
   private final Set<String> searching = new HashSet<>();
+
+  /** The strategies that ask a service for the members, and have never had an answer. */
+  private final Set<String> unread = new LinkedHashSet<>();
 
   private long failures;
 
@@ -31,12 +36,33 @@ public final class DiscoveryStatus {
     searching.add(strategy);
   }
 
+  /**
+   * A strategy asks a service for the members, so its failure does not show that there are none.
+   */
+  public void handleAsksForList(String strategy) {
+    unread.add(strategy);
+  }
+
+  /** The service of a strategy has answered, if only that it knows no such name. */
+  public void handleAnswered(String strategy) {
+    unread.remove(strategy);
+  }
+
+  /** Returns a strategy that has asked for its list, and has never had an answer; or null. */
+  public @Nullable String unreadList() {
+    return unread.stream()
+        .filter(name -> searching.contains(name) || problems.has(ProblemCause.DISCOVERY, name))
+        .findFirst()
+        .orElse(null);
+  }
+
   public boolean isSearching() {
     return !searching.isEmpty();
   }
 
   /** A strategy has started, or has looked for nodes without a failure. */
   public void handleSucceeded(Now now, String strategy) {
+    unread.remove(strategy);
     searching.remove(strategy);
     strategies.put(strategy, new StrategyStatus(strategy, now.epochMillis(), null));
     problems.solved(ProblemCause.DISCOVERY, strategy);

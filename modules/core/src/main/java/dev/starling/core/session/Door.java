@@ -18,6 +18,7 @@ import dev.starling.core.message.CommsMessage.TopicSync;
 import dev.starling.core.message.CommsMessage.Topical;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.JoinMessage;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
@@ -144,6 +145,7 @@ final class Door {
           RosterMessage _,
           TopologyMessage _,
           OverlayMessage _,
+          JoinMessage _,
           ViewMessage _,
           LockMessage _,
           AtomicMessage _ ->
@@ -251,6 +253,7 @@ final class Door {
           ProblemMessage _,
           VoteMessage _,
           OverlayMessage _,
+          JoinMessage _,
           ViewMessage _,
           LockMessage _,
           AtomicMessage _ ->

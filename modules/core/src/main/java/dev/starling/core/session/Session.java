@@ -84,6 +84,11 @@ public final class Session implements LinkPeer {
     return rights.contains(right);
   }
 
+  /** Returns whether this node takes the word of the peer for other nodes. */
+  public boolean mayVouch() {
+    return mayRelay && may(Right.SEND);
+  }
+
   @Override
   public Format format() {
     return isGreeted() ? Format.BUNDLES : Format.BEAM;

@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** How far this node is in finding the others. One that has just started waits for that. */
 public final class Contacts {
   private final DiscoveryStatus discovery;
+  private final boolean startsEmpty;
   private final BooleanSupplier contacting;
   private final BooleanSupplier admitting;
   private final BooleanSupplier unanswered;
@@ -22,6 +24,7 @@ public final class Contacts {
   /**
    * Joins what discovery, the connections and the partial view know.
    *
+   * @param startsEmpty whether this node has started without shared data
    * @param contacting whether this node has found others and waits for their first answer
    * @param admitting whether a node has shown that it runs, and has not greeted this one yet
    * @param unanswered whether a dial has failed without showing that nobody is there
@@ -30,6 +33,7 @@ public final class Contacts {
    */
   public Contacts(
       DiscoveryStatus discovery,
+      boolean startsEmpty,
       BooleanSupplier contacting,
       BooleanSupplier admitting,
       BooleanSupplier unanswered,
@@ -37,6 +41,7 @@ public final class Contacts {
       Supplier<List<Refusal>> refusals,
       Function<Now, Map<String, Boolean>> listed) {
     this.discovery = discovery;
+    this.startsEmpty = startsEmpty;
     this.contacting = contacting;
     this.admitting = admitting;
     this.unanswered = unanswered;
@@ -51,6 +56,11 @@ public final class Contacts {
 
   Map<String, Boolean> listed(Now now) {
     return listed.apply(now);
+  }
+
+  /** Returns a strategy without whose answer an empty node cannot know that it is the first. */
+  @Nullable String unreadList() {
+    return startsEmpty ? discovery.unreadList() : null;
   }
 
   boolean isLookupFailing() {

@@ -6,6 +6,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.config.HealthConfig;
+import dev.starling.core.message.JoinMessage;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.LazyList;
@@ -67,6 +68,7 @@ final class TopologySnapshots {
     }
     Map<String, TopologyNode> withState = new HashMap<>();
     electorate.peers.all().forEach(peer -> withState.put(peer.node, node(peer.node)));
+    electorate.peers.hearsay.keySet().forEach(name -> withState.put(name, node(name)));
     return new LazyList<>(
         members.countLive(now) + 1,
         () -> assemble(own, others, name -> withState.getOrDefault(name, observer(name))));
@@ -88,9 +90,15 @@ final class TopologySnapshots {
 
   private TopologyNode node(String name) {
     PeerState peer = electorate.peers.get(name);
-    return peer == null
-        ? observer(name)
-        : new TopologyNode(name, electorate.role(peer), OptionalLong.of(peer.state.birth()));
+    if (peer != null) {
+      return new TopologyNode(name, electorate.role(peer), OptionalLong.of(peer.state.birth()));
+    }
+    JoinMessage.Member named = electorate.peers.hearsay.get(name);
+    if (named == null || named.birth() == 0) {
+      return observer(name);
+    }
+    Role role = electorate.roles.shown(name, named.incarnation(), named.role());
+    return new TopologyNode(name, role, OptionalLong.of(named.birth()));
   }
 
   private static TopologyNode observer(String name) {

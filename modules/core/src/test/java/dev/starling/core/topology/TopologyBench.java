@@ -87,6 +87,7 @@ final class TopologyBench implements ProtocolEffects {
             new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
             new Contacts(
                 new DiscoveryStatus(problems, events::add),
+                true,
                 () -> false,
                 () -> false,
                 () -> false,

@@ -3,6 +3,7 @@ package dev.starling.discovery.dns;
 import dev.starling.discovery.Poller;
 import dev.starling.discovery.dns.DnsLookup.Outcome;
 import dev.starling.discovery.dns.DnsLookup.Question;
+import dev.starling.discovery.internal.EmptyListException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -61,7 +62,10 @@ final class DnsPoll implements Poller.Source {
             .distinct()
             .toList();
     if (!failures.isEmpty()) {
-      throw new IOException(String.join("; ", failures) + settings.hint());
+      String text = String.join("; ", failures) + settings.hint();
+      throw searches.stream().allMatch(Search::isAnswered)
+          ? new EmptyListException(text)
+          : new IOException(text);
     }
   }
 

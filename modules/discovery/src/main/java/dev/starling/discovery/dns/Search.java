@@ -24,6 +24,9 @@ final class Search {
   private final Set<String> failures = new LinkedHashSet<>();
   private boolean hasFailed;
 
+  /** Whether a server has failed to say if a name exists. */
+  private boolean hasDoubt;
+
   Search(DnsQuery query, ResolvConf settings) {
     this.query = query;
     this.candidates = new ArrayDeque<>(settings.candidates(query));
@@ -62,6 +65,7 @@ final class Search {
   }
 
   private void note(String name, Outcome.Failed failed) {
+    hasDoubt |= failed.reason() != Reason.NO_SUCH_NAME;
     if (name.equals(query.name())) {
       hasFailed = true;
       failures.add(failed.detail());
@@ -73,6 +77,11 @@ final class Search {
         candidates.removeIf(other -> !other.equals(query.name()));
       }
     }
+  }
+
+  /** Returns whether the servers have answered for each name that was tried. */
+  boolean isAnswered() {
+    return !hasDoubt;
   }
 
   /** Describes why nothing was found. Empty if the name, as it is written, exists. */

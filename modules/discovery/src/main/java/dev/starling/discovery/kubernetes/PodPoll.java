@@ -2,6 +2,7 @@ package dev.starling.discovery.kubernetes;
 
 import dev.starling.discovery.Poller;
 import dev.starling.discovery.internal.Basename;
+import dev.starling.discovery.internal.EmptyListException;
 import dev.starling.discovery.internal.Hosts;
 import java.io.IOException;
 import java.net.URI;
@@ -23,7 +24,7 @@ final class PodPoll implements Poller.Source {
     this.localNode = localNode;
   }
 
-  /** Runs all queries, even if one fails, and then throws the first failure. */
+  /** Runs all queries, even if one fails, and then throws the first of the worst failures. */
   @Override
   public void poll(Consumer<String> found) throws IOException, InterruptedException {
     long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
@@ -37,7 +38,9 @@ final class PodPoll implements Poller.Source {
             Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())),
             found);
       } catch (IOException e) {
-        failure = failure == null ? e : failure;
+        boolean isWorse =
+            failure instanceof EmptyListException && !(e instanceof EmptyListException);
+        failure = failure == null || isWorse ? e : failure;
       }
     }
     if (failure != null) {
@@ -80,7 +83,7 @@ final class PodPoll implements Poller.Source {
   /** The API answers with an empty list also if a name or the namespace is mistyped. */
   private static void requireAny(int count, String what, String namespace) throws IOException {
     if (count == 0) {
-      throw new IOException(
+      throw new EmptyListException(
           "the namespace " + namespace + " has no " + what + ", or does not exist");
     }
   }

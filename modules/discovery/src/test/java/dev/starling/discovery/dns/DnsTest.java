@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.discovery.DiscoveryRecorder;
+import dev.starling.discovery.internal.EmptyListException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
@@ -128,6 +129,7 @@ class DnsTest {
     try (DnsPoll poll = poll("n", NAME)) {
       IOException e = assertThrows(IOException.class, () -> ask(poll));
       assertEquals(expected.replace("SERVER", server.text()), e.getMessage());
+      assertEquals(code.equals("NXDOMAIN"), e instanceof EmptyListException);
     }
   }
 

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.DiscoveryRecorder;
+import dev.starling.discovery.internal.EmptyListException;
 import dev.starling.swarm.discovery.DiscoveryException;
 import java.io.IOException;
 import java.net.URI;
@@ -338,5 +339,6 @@ class KubernetesTest {
     IOException e = assertThrows(IOException.class, () -> poll(kubernetes, SELF));
     assertTrue(e.getMessage().contains(part), e.getMessage());
     assertEquals(1, e.getMessage().lines().count());
+    assertEquals(part.endsWith("or does not exist"), e instanceof EmptyListException);
   }
 }

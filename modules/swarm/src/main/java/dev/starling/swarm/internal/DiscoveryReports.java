@@ -104,6 +104,16 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
   }
 
   @Override
+  public void asksForList(String strategy) {
+    loop.input((core, _) -> core.discovery().handleAsksForList(strategy));
+  }
+
+  @Override
+  public void answered(String strategy) {
+    loop.input((core, _) -> core.discovery().handleAnswered(strategy));
+  }
+
+  @Override
   public void listsMembers(DiscoveryStrategy strategy) {
     String name = strategy.name();
     loop.input((core, now) -> core.connector().addList(name));

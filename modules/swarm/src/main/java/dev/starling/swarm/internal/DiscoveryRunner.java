@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class DiscoveryRunner implements AutoCloseable {
   private static final Logger LOG = System.getLogger("dev.starling.discovery");
 
+  /** The strategies that ask a service for the members. */
+  private static final Set<String> SERVICES = Set.of("dns", "kubernetes", "tailscale");
+
   private final List<DiscoveryStrategy.Running> running = new ArrayList<>();
 
   /** Receives the results of strategies. Called from any thread. */
@@ -48,6 +51,12 @@ final class DiscoveryRunner implements AutoCloseable {
     void succeeded(String strategy);
 
     void searching(String strategy);
+
+    /** The strategy asks a service for the members. */
+    void asksForList(String strategy);
+
+    /** That service has answered. */
+    void answered(String strategy);
 
     /** The strategy reports only nodes of this swarm. */
     void listsMembers(DiscoveryStrategy strategy);
@@ -115,6 +124,9 @@ final class DiscoveryRunner implements AutoCloseable {
       int number = started.merge(strategy.name(), 1, Integer::sum);
       String label = number == 1 ? strategy.name() : strategy.name() + "#" + number;
       reports.succeeded(label);
+      if (SERVICES.contains(strategy.name())) {
+        reports.asksForList(label);
+      }
       try {
         running.add(strategy.start(new Context(strategy, label, place, reports)));
       } catch (DiscoveryException e) {
@@ -210,6 +222,11 @@ final class DiscoveryRunner implements AutoCloseable {
     @Override
     public void listsMembers() {
       reports.listsMembers(strategy);
+    }
+
+    @Override
+    public void answered() {
+      reports.answered(label);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.Participation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,9 @@ public final class StartWatch {
     boolean advances = latestNanos != progressNanos || (partBytes > 0 && arrivedBytes > partBytes);
     progressNanos = latestNanos;
     partBytes = arrivedBytes;
+    Participation own = core.topology().participation(now);
     if (advances
-        || !core.topology().participation(now).hasSearched()
+        || (!own.hasSearched() && own.unreadList() == null)
         || core.lifecycle().awaitsSwarm()) {
       idleIntervals = 0;
     }

@@ -4,6 +4,7 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.JoinMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
@@ -390,6 +391,9 @@ public final class HealthChecker implements Observer {
     check(
         unreachable
             || rosters.suspects(change.node())
+            || (input.message() instanceof JoinMessage.Members answer
+                && answer.members().stream()
+                    .anyMatch(each -> each.suspect() && each.node().equals(change.node())))
             || silentNanosAtMost(change.node()) >= allowed.leastUntilSuspect(change.node()),
         "%s after %s ns on %s",
         change,

@@ -212,10 +212,6 @@ class TagsTest {
     swarm.add("d");
     swarm.cut("c", "d");
     worldOf(swarm).start("d");
-    swarm.advance(ofSeconds(2));
-    assertEquals(
-        List.of("this node does not know the tags and topics of all members yet"),
-        swarm.node("d").readiness().waitingFor());
     swarm.node("d").awaitReady(ofSeconds(10));
     assertEquals(List.of("a", "b", "c"), inZone("d"));
   }

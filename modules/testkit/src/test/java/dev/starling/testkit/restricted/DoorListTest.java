@@ -64,6 +64,7 @@ class DoorListTest {
       SessionMessage: Probe Probed
       CommsMessage: LinksDigest LinksPull Links
       RosterMessage: Follow
+      JoinMessage: *
       OverlayMessage: *
       VoteMessage: *
       LockMessage: *

@@ -117,10 +117,8 @@ public final class TopologyView implements Topology, JobBoard {
 
   @Override
   public CompletionStage<Void> promote(String node, Role role) {
-    return change((core, now, outcome) -> {
-      core.topology().promote(now, node, role);
-      outcome.accept(null);
-    });
+    return change((core, now, outcome) ->
+        core.topology().promote(now, node, role, () -> outcome.accept(null)));
   }
 
   private CompletionStage<Void> change(CoreChanges.Change change) {

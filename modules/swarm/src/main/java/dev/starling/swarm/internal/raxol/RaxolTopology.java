@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.raxol;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyNode;
+import dev.starling.erldist.support.Delays;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -11,12 +12,16 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.RequestArguments;
 import dev.starling.swarm.internal.beam.Requests;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Answers the requests of {@code Raxol.Swarm.Topology}. */
 final class RaxolTopology {
   private static final Atom ERROR = Atom.of("error");
+
+  /** Raxol's caller exits after 5 s, and a promoted node may take longer to command. */
+  private static final Duration LONGEST_PROMOTION = Duration.ofSeconds(4);
 
   private RaxolTopology() {}
 
@@ -62,6 +67,11 @@ final class RaxolTopology {
     if (swarm.topology().nodes().stream().map(TopologyNode::node).noneMatch(node::equals)) {
       return CompletableFuture.completedFuture(TupleTerm.of(ERROR, Atom.of("unknown_node")));
     }
-    return swarm.topology().promote(node, role).thenApply(done -> Atom.OK);
+    CompletableFuture<Term> reply =
+        swarm.topology().promote(node, role).<Term>thenApply(done -> Atom.OK).toCompletableFuture();
+    if (role == Role.COMMANDER) {
+      var _ = Delays.after(LONGEST_PROMOTION, () -> reply.complete(Atom.OK));
+    }
+    return reply;
   }
 }

@@ -25,6 +25,7 @@ public final class MessageTypes {
                   LabelCodec.TYPES,
                   ProblemCodec.TYPES,
                   RosterCodec.TYPES,
+                  JoinCodec.TYPES,
                   FeedCodec.TYPES,
                   LockCodec.TYPES,
                   AtomicCodec.TYPES,

@@ -55,6 +55,7 @@ class MessageTypesTest {
             "links",
             "door",
             "views",
+            "lifecycle",
             "labels",
             "leaves",
             "restricted-leaves",

@@ -1,0 +1,207 @@
+package dev.starling.core.lifecycle;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Role;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.dial.Connector;
+import dev.starling.core.message.JoinMessage;
+import dev.starling.core.message.MemberRecord.Seniority;
+import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerListener;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.session.Session;
+import dev.starling.core.session.Sessions;
+import dev.starling.core.topology.Participation;
+import dev.starling.core.topology.TopologyManager;
+import dev.starling.core.view.PartialView;
+import dev.starling.core.view.ViewConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks one peer for the members when this node starts, and lists them on its word. Their own
+ * answers, relays or records must keep them healthy afterwards.
+ */
+public final class Introductions implements PeerListener {
+  /** An answer within this time shows a network that takes all handshakes at once. */
+  private static final long QUICK_NANOS = 100_000_000;
+
+  private final String self;
+  private final Sessions sessions;
+  private final NodeMonitor monitor;
+  private final Connector connector;
+  private final PartialView view;
+  private final TopologyManager topology;
+  private final ProtocolEffects effects;
+
+  /** A member that had ended when it was named goes down within this time. */
+  private final long doubtNanos;
+
+  /** The peer whose answer is on its way; otherwise null. */
+  private @Nullable String asked;
+
+  private long askedNanos;
+
+  /** When the answer arrived; null before. */
+  private @Nullable Long answeredNanos;
+
+  /** The members that the answer has called healthy. */
+  private List<String> healthy = List.of();
+
+  /** Creates the part of a node that has asked nobody yet. */
+  public Introductions(
+      String self,
+      Duration downAfter,
+      Sessions sessions,
+      NodeMonitor monitor,
+      Connector connector,
+      PartialView view,
+      TopologyManager topology,
+      ProtocolEffects effects) {
+    this.self = self;
+    this.doubtNanos = 2 * downAfter.toNanos();
+    this.sessions = sessions;
+    this.monitor = monitor;
+    this.connector = connector;
+    this.view = view;
+    this.topology = topology;
+    this.effects = effects;
+  }
+
+  /** Asks a peer that served when it connected, unless one has been asked. */
+  void askServingPeer(Now now) {
+    ask(now, topology.participation(now)::wasServing);
+  }
+
+  /**
+   * Asks any peer, unless one has been asked. Its state may be behind its data. Nodes that form a
+   * large swarm together have their records for that.
+   */
+  void askAnyPeer(Now now) {
+    Participation own = topology.participation(now);
+    askServingPeer(now);
+    ask(now, node -> !sessions.isLeaf(node) && (!view.isActive() || own.stageOf(node) == null));
+  }
+
+  private void ask(Now now, Predicate<String> isSuitable) {
+    if (asked != null || answeredNanos != null) {
+      return;
+    }
+    for (Session session : sessions.unrestricted()) {
+      String node = session.node();
+      if (session.isGreeted()
+          && isSuitable.test(node)
+          && sessions.protocolOf(node) >= JoinMessage.SINCE_PROTOCOL
+          && session.mayVouch()) {
+        asked = node;
+        askedNanos = now.nanos();
+        effects.send(node, new JoinMessage.Ask());
+        return;
+      }
+    }
+  }
+
+  /** Returns the peer whose answer is on its way; otherwise null. */
+  @Nullable String asked() {
+    return asked;
+  }
+
+  /** Returns the members that the answer has called healthy; none before the answer. */
+  List<String> healthy() {
+    return healthy;
+  }
+
+  /** This node has met an older swarm, whose members it has yet to ask for. */
+  void forgetAnswer() {
+    answeredNanos = null;
+    healthy = List.of();
+  }
+
+  /** A message of a connected member. */
+  public void handleMessage(Now now, String from, JoinMessage message) {
+    switch (message) {
+      case JoinMessage.Ask _ -> answer(now, from);
+      case JoinMessage.Members answer -> {
+        if (from.equals(asked)) {
+          handleAnswer(now, from, answer.members());
+        }
+      }
+    }
+  }
+
+  private void answer(Now now, String to) {
+    Participation own = topology.participation(now);
+    List<JoinMessage.Member> members =
+        monitor.members().withoutLeaves(now).stream()
+            .filter(each -> !each.node().equals(to) && !own.isLeaving(each.node()) && runs(each))
+            .limit(JoinMessage.MAX_MEMBERS)
+            .map(this::describe)
+            .toList();
+    effects.send(to, new JoinMessage.Members(members));
+  }
+
+  /** A suspect that is only hearsay is left out, or one start after another could pass it on. */
+  private boolean runs(NodeHealth member) {
+    return member.status() == NodeStatus.HEALTHY
+        || (member.status() == NodeStatus.SUSPECT && !topology.isHearsay(member.node()));
+  }
+
+  private JoinMessage.Member describe(NodeHealth member) {
+    Seniority seniority = topology.seniorityOf(member.node());
+    return new JoinMessage.Member(
+        member.node(),
+        member.creation(),
+        member.kind() == PeerKind.BEAM ? 0 : member.incarnation().orElse(0),
+        member.status() == NodeStatus.SUSPECT,
+        seniority == null ? 0 : seniority.birth(),
+        seniority == null ? Role.OBSERVER : seniority.role());
+  }
+
+  private void handleAnswer(Now now, String from, List<JoinMessage.Member> members) {
+    asked = null;
+    answeredNanos = now.nanos();
+    healthy =
+        members.stream().filter(each -> !each.suspect()).map(JoinMessage.Member::node).toList();
+    boolean isQuick =
+        now.nanos() - askedNanos < QUICK_NANOS && members.size() < ViewConfig.DEFAULT.maxFullMesh();
+    for (JoinMessage.Member member : members) {
+      String node = member.node();
+      if (node.equals(self) || sessions.isConnected(node)) {
+        continue;
+      }
+      // No other node can reach a BEAM node for this one, so only its own answer lists it.
+      if (!member.isBeam() && monitor.indirect().handleIntroduced(now, member, from)) {
+        topology.handleIntroduced(member);
+      }
+      if (!view.isActive()) {
+        connector.handleReachable(now, node);
+        if (isQuick) {
+          connector.selection().hurry(now, node);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    if (node.equals(asked)) {
+      asked = null;
+    }
+  }
+
+  /** A process that this node has never met must not count as missing. This one may replace it. */
+  @Override
+  public void handleMemberChanged(Now now, SwarmEvent event) {
+    if (event instanceof SwarmEvent.NodeDown down
+        && topology.isHearsay(down.node())
+        && answeredNanos != null
+        && now.nanos() - answeredNanos < doubtNanos) {
+      monitor.forgetDown(now, down.node());
+    }
+  }
+}
