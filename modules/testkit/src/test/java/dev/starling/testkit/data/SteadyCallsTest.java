@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class SteadyCallsTest {
   }
 
   @Test
+  @Tag("slow")
   void aCallSyncsTheDisksOfAMajorityOnce() {
     claimSteadily(map("caller"));
 
@@ -135,6 +137,7 @@ class SteadyCallsTest {
   }
 
   @Test
+  @Tag("slow")
   void entriesThatExpireAllTheTimeShareTheSyncsOfTheirRemovals() {
     claimSteadily(map("caller").expireAfterWrite(ofMillis(200)));
     awaitCalls(200);
@@ -170,6 +173,7 @@ class SteadyCallsTest {
 
   @ParameterizedTest
   @CsvSource({"b, frozen", "c, frozen", "b, far", "c, far", "b, stalled", "c, stalled"})
+  @Tag("slow")
   void aVoterThatBecomesSlowCostsAFewMillisecondsOnce(String voter, String fault) {
     claimSteadily(map("caller"));
     millisOfCalls.clear();
@@ -219,6 +223,7 @@ class SteadyCallsTest {
 
   @ParameterizedTest
   @CsvSource({"0", "300", "600", "900", "1200", "1500"})
+  @Tag("slow")
   void callsThatTheLeaderStillGathersCountOnceIfItLeaves(long micros) {
     for (int i = 0; i < 8; i++) {
       int key = i / 2;
