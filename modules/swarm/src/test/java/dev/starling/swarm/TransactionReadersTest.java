@@ -70,6 +70,8 @@ class TransactionReadersTest {
               "get", same.get(0).orElseThrow() > same.get(9).orElseThrow(),
               "entries", Set.copyOf(same.entries().values()).size() > 1,
               "page", page.stream().map(Map.Entry::getValue).distinct().count() > 1,
+              "values", Set.copyOf(same.asMap().values()).size() > 1,
+              "keySet", List.copyOf(moving.asMap().keySet()).size() != KEYS / 2,
               "keys", moving.entries().size() != KEYS / 2,
               "size", moving.size() != KEYS / 2)
           .forEach((read, isTorn) -> torn.addAll(isTorn ? Set.of(read) : Set.of()));

@@ -10,6 +10,7 @@ import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.server.json.PathId;
 import dev.starling.testkit.support.Await;
+import java.io.InputStream;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** The parameters {@code latest} and {@code prefix} of lists and of the event stream. */
 @Tag("slow")
@@ -95,6 +97,29 @@ class LatestAndPrefixTest {
               ServedNode.TOKEN, "GET events?latest=true", "", HttpResponse.BodyHandlers.ofLines());
       try (Stream<String> lines = stream.join().body()) {
         assertTrue(lines.findFirst().orElseThrow().startsWith("id: "));
+      }
+    }
+  }
+
+  /** The answer is larger than a page, and than what the sockets hold. */
+  @Test
+  void aWholeMapIsOneInstantForASlowClient() throws Exception {
+    try (ServedNode node = new ServedNode(it -> it.discoveryGrace(Duration.ofMillis(100)))) {
+      var map = node.swarm.map("m", String.class, String.class);
+      String filling = "x".repeat(50_000);
+      IntStream.range(0, 400).forEach(i -> map.put("f" + i, filling).toCompletableFuture().join());
+      node.call(204, "PUT maps/m/a", "1");
+      var answer =
+          node.start(ServedNode.TOKEN, "GET maps/m", "", HttpResponse.BodyHandlers.ofInputStream());
+      try (InputStream body = answer.join().body()) {
+        node.call(
+            200,
+            "POST transactions",
+            """
+            {"remove":[{"map":"m","key":"a"}],"put":[{"map":"m","key":"z","value":1}]}
+            """);
+        JsonNode all = Api.MAPPER.readTree(body);
+        assertEquals(List.of(true, false, 401), List.of(all.has("a"), all.has("z"), all.size()));
       }
     }
   }

@@ -11,8 +11,11 @@ import dev.starling.server.json.OwnerJson;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.AtomicMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -52,30 +55,50 @@ final class CollectionLists {
    * Responds with the elements of a set as an array, or with a map or all counters as an object.
    */
   static void entries(Exchange exchange, Swarm swarm, Listing.Kind kind, String name) {
-    boolean isPage = Paging.isWanted(exchange);
-    Paging paging = isPage ? Paging.of(exchange) : Paging.part(null);
+    Paging paging = Paging.isWanted(exchange) ? Paging.of(exchange) : null;
     boolean owners = kind == Listing.Kind.MAP && new Query(exchange).flag(OWNERS);
     Latest.await(exchange, swarm);
-    Listing page = Listing.ofCollection(swarm, paging, kind, name);
-    if (isPage) {
+    Stream<Listing.Item> items;
+    if (paging == null) {
+      items = all(swarm, kind, name);
+    } else {
+      Listing page = Listing.ofCollection(swarm, paging, kind, name);
       String[] kept =
           owners ? new String[] {Latest.PARAMETER, OWNERS} : new String[] {Latest.PARAMETER};
       paging.link(exchange, nextKey(page), kept);
+      items = page.items().stream();
     }
-    boolean isArray = kind == Listing.Kind.SET;
     try (JsonGenerator out =
         JsonValueWriter.generator(exchange.contentType(Endpoint.JSON).output())) {
-      write(page, owners, isArray ? out.writeStartArray() : out.writeStartObject());
-      while (!isPage && nextKey(page) != null) {
-        page = Listing.ofCollection(swarm, Paging.part(nextKey(page)), kind, name);
-        write(page, owners, out);
-      }
-      if (isArray) {
+      if (kind == Listing.Kind.SET) {
+        out.writeStartArray();
+        items.forEach(item -> out.writeString(item.key()));
         out.writeEndArray();
       } else {
+        out.writeStartObject();
+        items.forEach(item -> write(item, owners, out));
         out.writeEndObject();
       }
     }
+  }
+
+  /** A map or set is listed at one instant, however slowly the client reads. */
+  private static Stream<Listing.Item> all(Swarm swarm, Listing.Kind kind, String name) {
+    return switch (kind) {
+      case MAP ->
+          AtomicMap.of(swarm.map(name, String.class, Value.class))
+              .entries()
+              .map(it -> new Listing.Item(kind, name, it.getKey(), it.getValue().value(), it.getValue().owner()));
+      case SET ->
+          swarm.set(name, String.class).asSet().stream()
+              .map(element -> new Listing.Item(kind, name, element, Value.TRUE));
+      default ->
+          Stream.iterate(
+                  Listing.ofCollection(swarm, Paging.part(null), kind, name),
+                  Objects::nonNull,
+                  page -> nextKey(page) == null ? null : Listing.ofCollection(swarm, Paging.part(nextKey(page)), kind, name))
+              .flatMap(page -> page.items().stream());
+    };
   }
 
   private static @Nullable String nextKey(Listing page) {
@@ -83,16 +106,12 @@ final class CollectionLists {
     return next == null ? null : next.key();
   }
 
-  private static void write(Listing page, boolean owners, JsonGenerator out) {
-    for (Listing.Item item : page.items()) {
-      if (item.kind() == Listing.Kind.SET) {
-        out.writeString(item.key());
-      } else if (owners) {
-        out.writeName(item.key())
-            .writeRawValue(Json.text(new Owned(item.value(), OwnerJson.of(item.owner()))));
-      } else {
-        JsonValueWriter.write(item.value(), out.writeName(item.key()));
-      }
+  private static void write(Listing.Item item, boolean owners, JsonGenerator out) {
+    out.writeName(item.key());
+    if (owners) {
+      out.writeRawValue(Json.text(new Owned(item.value(), OwnerJson.of(item.owner()))));
+    } else {
+      JsonValueWriter.write(item.value(), out);
     }
   }
 }

@@ -36,7 +36,7 @@ record Paging(int limit, @Nullable String after, String prefix, String search) {
         query.text("search").toLowerCase(Locale.ROOT));
   }
 
-  /** Returns the parameters for a part of a whole list. Each part of a map is one instant. */
+  /** Returns the parameters for a part of a whole list. */
   static Paging part(@Nullable String after) {
     return new Paging(PageQuery.MAX_LIMIT, after, "", "");
   }

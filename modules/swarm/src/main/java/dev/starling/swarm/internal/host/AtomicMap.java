@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,9 @@ public interface AtomicMap<K, V> {
 
   /** The same for a page of entries, as they were at one instant. */
   Page<Map.Entry<String, SharedEntry>> entries(PageQuery query);
+
+  /** Returns all entries as they are at one instant, in the order of their keys. */
+  Stream<Map.Entry<String, SharedEntry>> entries();
 
   /** Blocks until the verdict is confirmed, for about {@code wait} at most. */
   <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);

@@ -1,8 +1,6 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.ValueException;
-import dev.starling.swarm.Page;
-import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import java.lang.invoke.MethodType;
@@ -10,25 +8,21 @@ import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows shared maps and sets as the collections of {@code java.util}. */
 @SuppressWarnings("FutureReturnValueIgnored") // DataFaults reports writes that fail.
 public final class JavaViews {
-  private static final int PAGE_SIZE = 64;
-
   /** Streams must not rely on the size, which other nodes change. */
   private static final int LIVE = Spliterator.CONCURRENT | Spliterator.NONNULL;
 
@@ -100,7 +94,8 @@ public final class JavaViews {
 
     @Override
     public Iterator<E> iterator() {
-      return new Paging<>(set::page, element -> element, set::remove);
+      Stream<E> all = set instanceof SetView<E> own ? own.list() : set.elements().stream();
+      return new Listed<>(all.iterator(), element -> element, set::remove);
     }
   }
 
@@ -198,7 +193,7 @@ public final class JavaViews {
     }
 
     private <T> Iterator<T> iterate(Function<Entry<K, V>, T> part, Consumer<Entry<K, V>> remove) {
-      return new Paging<>(map::page, part, remove);
+      return new Listed<>(MapView.of(map).list("").iterator(), part, remove);
     }
 
     /** The keys or the entries. Their bulk methods tell whether they have removed anything. */
@@ -265,7 +260,9 @@ public final class JavaViews {
       return new Part<>() {
         @Override
         public Iterator<Entry<K, V>> iterator() {
-          return new Paging<>(AsMap.this::writablePage, entry -> entry, this::remove);
+          Stream<Entry<K, V>> all =
+              MapView.of(map).list("").map(entry -> new WriteThrough<>(AsMap.this, entry));
+          return new Listed<>(all.iterator(), entry -> entry, this::remove);
         }
 
         @Override
@@ -281,13 +278,6 @@ public final class JavaViews {
               && removeEntry(entry.getKey(), entry.getValue());
         }
       };
-    }
-
-    private Page<Entry<K, V>> writablePage(PageQuery query) {
-      Page<Entry<K, V>> page = map.page(query);
-      return new Page<>(
-          page.items().stream().<Entry<K, V>>map(it -> new WriteThrough<>(this, it)).toList(),
-          page.next());
     }
 
     @Override
@@ -360,36 +350,26 @@ public final class JavaViews {
     }
   }
 
-  /** Reads one page at a time, so that changes meanwhile do no harm. */
-  private static final class Paging<I, T> implements Iterator<T> {
-    private final Function<PageQuery, Page<I>> read;
+  /** Goes through the items of one instant, and removes from the live collection. */
+  private static final class Listed<I, T> implements Iterator<T> {
+    private final Iterator<I> items;
     private final Function<I, T> part;
     private final Consumer<I> remove;
-    private Iterator<I> items = Collections.emptyIterator();
-    private Optional<PageQuery> next = Optional.of(PageQuery.first(PAGE_SIZE));
     private @Nullable I last;
 
-    Paging(Function<PageQuery, Page<I>> read, Function<I, T> part, Consumer<I> remove) {
-      this.read = read;
+    Listed(Iterator<I> items, Function<I, T> part, Consumer<I> remove) {
+      this.items = items;
       this.part = part;
       this.remove = remove;
     }
 
     @Override
     public boolean hasNext() {
-      while (!items.hasNext() && next.isPresent()) {
-        Page<I> page = read.apply(next.get());
-        items = page.items().iterator();
-        next = page.next();
-      }
       return items.hasNext();
     }
 
     @Override
     public T next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
       last = items.next();
       return part.apply(last);
     }

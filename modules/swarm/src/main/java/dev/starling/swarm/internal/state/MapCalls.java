@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The atomic calls of one view of a map, as rules that either block or do not. */
@@ -300,6 +301,11 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
           return entry == null ? null : Map.entry(key, entry);
         };
     return data.index().atOneInstant(() -> data.page(query, item));
+  }
+
+  @Override
+  public Stream<Map.Entry<String, SharedEntry>> entries() {
+    return data.list("");
   }
 
   private @Nullable SharedEntry listed(String key) {

@@ -25,13 +25,14 @@ import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.state.OverlayWrites.Route;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,31 +141,18 @@ record NamedCollection(
     return value == null ? null : Map.entry(key, value);
   }
 
-  /** The same for all keys with a prefix. More than a page of them may be of several instants. */
-  List<Map.Entry<String, Value>> entries(String prefix) {
+  /** Returns all entries with a prefix as they are at one instant, in the order of their keys. */
+  Stream<Map.Entry<String, SharedEntry>> list(String prefix) {
     Deciding.checkOutsideTransaction(index);
-    if (prefix.isEmpty() && size() > PageQuery.MAX_LIMIT) {
-      return entries(prefix, Integer.MAX_VALUE);
-    }
-    List<Map.Entry<String, Value>> few =
-        index.atOneInstant(() -> entries(prefix, PageQuery.MAX_LIMIT + 1));
-    return few.size() <= PageQuery.MAX_LIMIT ? few : entries(prefix, Integer.MAX_VALUE);
+    return index
+        .list(kind, name, prefix)
+        .map(it -> Map.entry(it.getKey(), Objects.requireNonNull(SharedEntry.of(it.getValue()))));
   }
 
-  private List<Map.Entry<String, Value>> entries(String prefix, int most) {
-    List<Map.Entry<String, Value>> entries = new ArrayList<>();
-    var keys = index.keys(kind, name, prefix).from(prefix);
-    while (keys.hasNext() && entries.size() < most) {
-      String key = keys.next().getKey();
-      if (!key.startsWith(prefix)) {
-        break;
-      }
-      Map.Entry<String, Value> entry = entry(key);
-      if (entry != null) {
-        entries.add(entry);
-      }
-    }
-    return entries;
+  /** Returns all keys with a prefix as they are at one instant, in their order. */
+  Stream<String> listKeys(String prefix) {
+    Deciding.checkOutsideTransaction(index);
+    return index.listKeys(kind, name, prefix);
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {

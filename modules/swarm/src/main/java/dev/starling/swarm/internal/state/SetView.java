@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SharedSet}: converts elements. */
@@ -61,15 +62,15 @@ final class SetView<E> implements SharedSet<E> {
     return data.orReport(key, () -> SharedKey.keyOf(key, type));
   }
 
+  /** Returns the elements of one instant, and converts them as they are taken. */
+  Stream<E> list() {
+    return data.listKeys("").map(this::element).filter(Objects::nonNull);
+  }
+
   @Override
   public Set<E> elements() {
     Set<E> elements = new LinkedHashSet<>();
-    for (String key : data.keys().keySet()) {
-      E element = element(key);
-      if (element != null) {
-        elements.add(element);
-      }
-    }
+    list().forEach(elements::add);
     return Collections.unmodifiableSet(elements);
   }
 
