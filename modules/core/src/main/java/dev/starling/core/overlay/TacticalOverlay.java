@@ -496,9 +496,6 @@ public final class TacticalOverlay implements Protocol {
     if (expiry.untilNextNanos(now) <= 0) {
       remove(now, expiry.due(now, replica.staged(), time()));
     }
-    if (mayMakeRoom() && !remove(now, expiry.expendable(now, replica.staged()))) {
-      limits.endWishForRoom();
-    }
     replica.emitEnds(now);
   }
 
@@ -507,17 +504,12 @@ public final class TacticalOverlay implements Protocol {
         .anyMatch(writer -> !LeaderWriters.homeOf(writer).equals(replica.node()));
   }
 
-  private boolean mayMakeRoom() {
-    return expiry.hidesAny() && limits.wantsRoom(replica.staged());
-  }
-
-  /** Returns false if there are no keys, or the disk refuses. */
-  private boolean remove(Now now, List<OverlayKey> keys) {
+  private void remove(Now now, List<OverlayKey> keys) {
     Map<OverlayKey, Value.@Nullable Dictionary> removals = new LinkedHashMap<>();
     keys.forEach(key -> removals.put(key, null));
-    return !keys.isEmpty()
-        && durability.refusal(now) == null
-        && write(now, removals, true, WriteCallback.IGNORED);
+    if (!keys.isEmpty() && durability.refusal(now) == null) {
+      var _ = write(now, removals, true, WriteCallback.IGNORED);
+    }
   }
 
   /**
@@ -934,7 +926,7 @@ public final class TacticalOverlay implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    long untilRemoval = mayMakeRoom() || expiry.hasEndChanges() ? 0 : expiry.untilNextNanos(now);
+    long untilRemoval = expiry.hasEndChanges() ? 0 : expiry.untilNextNanos(now);
     long until = Math.min(synchronizer.untilNextNanos(now), untilRemoval);
     return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }

@@ -5,8 +5,10 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.swarm.SharedMap;
@@ -18,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -274,17 +278,41 @@ class ExpiryClocksTest {
     assertEquals(Optional.of("second"), map("a").get("k"));
   }
 
-  /** Each start writes over half of the store, and no process runs for a time to live. */
   @Test
-  void expiredEntriesMakeRoomForWritesIfTheTimeIsNeverConfirmed() {
+  void aWrongClockEndsNoClaimInANearlyFullStore() {
+    start(it -> it.quorum(Quorum.majorityOf(3)).storeMemory(1 << 20), "a", "b", "c");
+    SharedMap<String, String> claims = map("a").expireAfterWrite(ofMinutes(30));
+    IntStream.range(0, 87).forEach(i -> claims.putIfAbsent("order-" + i, "x".repeat(9_700)));
+    swarm.advance(ofSeconds(8));
+    isolate("c");
+    restart("c", ofHours(1));
+    swarm.advance(ofSeconds(15));
+    assertEquals(0, map("c").size(), "they are hidden");
+    swarm.node("c").map("status", String.class, String.class).put("c", "up").toCompletableFuture().join();
+    swarm.advance(ofSeconds(5));
+    swarm.healAll();
+    swarm.advance(ofSeconds(40));
+    assertEquals(87, map("a").size());
+  }
+
+  /** The entries of the first start take over half of the store, and seem to have expired. */
+  @Test
+  void aStoreWithoutAConfirmedTimeRefusesWritesUntilItHasHadItsEntriesForTheirLife() {
     start(it -> it.storeMemory(1 << 20), "a", "b");
     swarm.kill("b");
-    for (int start = 0; start < 4; start++) {
-      restart("a", TTL);
-      swarm.advance(ofSeconds(15));
-      write("a", start + "-", "x".repeat(1_200));
-      assertEquals(ENTRIES, map("a").size());
-    }
-    assertTrue(stored("a") < 2 * ENTRIES);
+    write("a", "first-", "x".repeat(1_200));
+    restart("a", TTL);
+    swarm.advance(ofSeconds(15));
+    Throwable why =
+        assertThrows(
+            CompletionException.class,
+            () -> {
+              for (int i = 0; i < ENTRIES; i++) {
+                map("a").put("second-" + i, "x".repeat(1_200), TTL).toCompletableFuture().join();
+              }
+            });
+    assertEquals(OverlayException.Reason.FULL, ((OverlayException) why.getCause()).reason());
+    swarm.advance(TTL.plusSeconds(5));
+    write("a", "third-", "x".repeat(1_200));
   }
 }

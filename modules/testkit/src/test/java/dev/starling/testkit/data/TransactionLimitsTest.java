@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +107,31 @@ class TransactionLimitsTest extends ThreeVoters {
     assertEquals(OverlayException.Reason.FULL, full.reason());
     assertTrue(map.size() > 0);
     assertEquals(0, map.size() % 3);
+    small.kill("a");
+  }
+
+  @Test
+  void theLastTenthTakesATransactionThatFreesRoom() {
+    VirtualSwarm small = new VirtualSwarm(1, true, Quorum.ONE);
+    small.add("a");
+    small.configure("a", it -> it.storeMemory(1 << 20));
+    small.start("a");
+    SharedMap<Integer, String> map = small.node("a").map("m", Integer.class, String.class);
+    String value = "v".repeat(5_000);
+    assertThrows(
+        OverlayException.class, () -> IntStream.range(0, 300).forEach(i -> map.putIfAbsent(i, value)));
+    int full = map.size();
+    IntConsumer replaceOneWith =
+        bytes ->
+            small.node("a").transact(tx -> {
+              tx.put(map, -1, "s".repeat(bytes));
+              return tx.remove(map, 0);
+            });
+
+    String why = assertThrows(OverlayException.class, () -> replaceOneWith.accept(6_000)).getMessage();
+    assertTrue(why.contains("last tenth"), why);
+    replaceOneWith.accept(4_000);
+    assertEquals(List.of(full, 4_000), List.of(map.size(), map.get(-1).orElseThrow().length()));
     small.kill("a");
   }
 

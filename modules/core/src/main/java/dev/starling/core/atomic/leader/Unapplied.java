@@ -153,14 +153,16 @@ final class Unapplied {
   void change(Now now, List<Next> values) {
     List<Change> changes = new ArrayList<>(values.size());
     long moreBytes = 0;
+    int moreKeys = 0;
     for (Next next : values) {
       Found old = next.old();
       Change change = Change.of(old.key(), old.dots(), next.value(), values.size());
       changes.add(change);
       var present = old.present();
       moreBytes += bytesOf(change) - bytesOf(old.key(), present == null ? null : present.value());
+      moreKeys += (change.value() == null ? 0 : 1) - (present == null ? 0 : 1);
     }
-    check(now, changes, moreBytes);
+    check(now, changes, moreBytes, moreKeys > 0);
     for (Change change : changes) {
       Change before = fresh.get(change.key());
       if (before != null) {
@@ -173,7 +175,7 @@ final class Unapplied {
     }
   }
 
-  private void check(Now now, List<Change> changes, long moreBytes) {
+  private void check(Now now, List<Change> changes, long moreBytes, boolean addsKeys) {
     Map<OverlayKey, Value.Dictionary> written = HashMap.newHashMap(changes.size());
     long listed = 0;
     for (Change change : changes) {
@@ -191,7 +193,7 @@ final class Unapplied {
               + " replace their values with a plain write, or use fewer keys");
     }
     if (!written.isEmpty()) {
-      applier.check(now, written, moreBytes, freshBytes);
+      applier.check(now, written, moreBytes, freshBytes, addsKeys);
     }
   }
 

@@ -44,18 +44,20 @@ final class LastTenth {
   }
 
   /**
-   * Checks writes as if they came one by one.
+   * Checks writes as if they came one by one, in each measure by which they make the store grow.
    *
    * @throws OverlayException if one of them adds a key that is not accepted
    */
   void check(
       Now now,
       Map<OverlayKey, Value.Dictionary> values,
-      CausalStore<OverlayKey, Value.Dictionary> store) {
-    if (bytes.mayReach(values, store)) {
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      boolean addsBytes,
+      boolean addsKeys) {
+    if (addsBytes && bytes.mayReach(values, store)) {
       bytes.check(now, values, store);
     }
-    if (entries.mayReach(values, store)) {
+    if (addsKeys && entries.mayReach(values, store)) {
       entries.check(now, values, store);
     }
   }
