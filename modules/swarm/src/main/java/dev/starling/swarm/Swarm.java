@@ -149,7 +149,7 @@ public interface Swarm extends AutoCloseable {
    *
    * <p>With voters, transactions and atomic calls take effect one at a time, each between its begin
    * and its end. A reader that has seen one key of a transaction sees the others, too, unless it is
-   * on a restricted leaf. A listener gets them key by key.
+   * on a restricted leaf that still compares its data or lags. A listener gets them key by key.
    *
    * @param wait begins after the first run, and limits the further ones and the confirmation
    * @param function runs on the calling thread, and <b>runs again</b> if one of its keys has

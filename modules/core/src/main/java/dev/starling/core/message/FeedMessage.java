@@ -201,6 +201,7 @@ public sealed interface FeedMessage extends Message {
    * Carries the newest values of keys.
    *
    * @param lacked null unless this ends a {@link Page}: its hashes that the base does not have
+   * @param more whether a transaction may go on in the next message, so that the items should wait
    */
   record Values(
       long feed,
@@ -208,7 +209,8 @@ public sealed interface FeedMessage extends Message {
       List<Item> items,
       @Nullable LongList lacked,
       long clockMillis,
-      Room room)
+      Room room,
+      boolean more)
       implements Down {
     @Override
     public void check(MessageCheck check) {

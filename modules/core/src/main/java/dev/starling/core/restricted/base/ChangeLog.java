@@ -77,6 +77,7 @@ final class ChangeLog {
   private long turnsEnd;
   private long last;
   private long lastRemoval;
+  private long lastAtomic;
   private long lastDropped;
 
   ChangeLog(ChangeLogs all) {
@@ -187,6 +188,15 @@ final class ChangeLog {
 
   boolean hasRemovalsAfter(long position) {
     return lastRemoval > position;
+  }
+
+  /** The last change may be a part of a transaction. */
+  void markAtomic() {
+    lastAtomic = last;
+  }
+
+  boolean hasAtomicAfter(long position) {
+    return lastAtomic > position;
   }
 
   boolean hasDroppedAfter(long position) {

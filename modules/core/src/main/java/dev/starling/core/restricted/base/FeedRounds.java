@@ -132,6 +132,12 @@ final class FeedRounds implements Timed {
     allowedNanos = batch.awaited() ? now.nanos() : allowedNanos;
   }
 
+  /** Does what a feed has waited for without an input. */
+  void look(Now now, ServedFeed feed) {
+    feed.look(now);
+    turns.schedule(feed);
+  }
+
   @Nullable Message poll(Now now, String node, int maxBytes) {
     ServedFeed feed = feeds.get(node);
     if (feed == null || !host.isCurrent(node)) {
@@ -177,7 +183,7 @@ final class FeedRounds implements Timed {
     }
     // A turn in the middle of the logging would leave the rest of that round to the next interval.
     if (phase != Phase.LOGGING) {
-      turns.beginTurns(now);
+      turns.beginTurns(now, stored);
     }
     turns.serveQueue(now);
     if (untilNextNanos(now) <= 0) {
@@ -321,6 +327,7 @@ final class FeedRounds implements Timed {
     }
     for (int i = 0; i < batch.items().size(); i++) {
       Item item = batch.items().get(i);
+      feed.handleWritten(item.key());
       if (item.isIn(stored) && feed.scope.mayWrite(item.key())) {
         feed.changes.handleKnown(item.key());
       } else if (!delayed.containsKey(batch.numbers().get(i))) {

@@ -382,7 +382,7 @@ public final class FeedServer implements PeerListener, Timed {
       return;
     }
     watched.add(node);
-    feed.look(now);
+    rounds().look(now, feed);
     List.copyOf(feed.keeps.keySet()).forEach(ack -> keep(now, feed, ack));
     if (awaited == null && isBehind && feed.isInUse && known.awaitsHistory(now, feed.open)) {
       awaited = feed.open;

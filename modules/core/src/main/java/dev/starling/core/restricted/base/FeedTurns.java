@@ -73,7 +73,7 @@ final class FeedTurns {
     }
     boolean hasNews = feed.changes.hasNews();
     feed.changes.setIdle(!hasNews);
-    if (hasNews) {
+    if (hasNews && !feed.isInWholeTurn()) {
       turns.add(feed);
     }
   }
@@ -111,14 +111,14 @@ final class FeedTurns {
   /**
    * Begins the turns that are due. Their first messages pass the queue, as most turns are short.
    */
-  void beginTurns(Now now) {
+  void beginTurns(Now now, CausalStore<OverlayKey, Value.Dictionary> store) {
     wake();
     slice = new Slice(parts.slices());
     while (slice.hasRoom() && untilTurnNanos(now) <= 0) {
       ServedFeed feed = Objects.requireNonNull(turns.pollFirst());
       slice.spend(Slice.LEAF / 4);
       boolean waits = feed.changes.isInTurn();
-      feed.beginTurn(now, slice);
+      feed.beginTurn(now, store, slice);
       schedule(feed);
       if (!waits && feed.changes.isInTurn()) {
         call(now, feed);

@@ -63,6 +63,7 @@ final class LogReader {
   private long cursor;
 
   private boolean hasMissed;
+  private boolean sendsLatest = true;
 
   /** Begins after the changes that the logs hold now. */
   LogReader(String node, ChangeLogs all, List<ChangeLog> logs) {
@@ -110,6 +111,21 @@ final class LogReader {
       }
     }
     return false;
+  }
+
+  /** Returns whether the changes that belong to no turn yet may include a transaction. */
+  boolean hasAtomicNews() {
+    for (ChangeLog log : logs) {
+      if (log.hasAtomicAfter(lastEnd())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** While this is false, the receiver sends the values that the keys had when the turn began. */
+  void setSendsLatest(boolean sendsLatest) {
+    this.sendsLatest = sendsLatest;
   }
 
   /** An idle reader is found through {@link ChangeLog#nextToWake}. */
@@ -188,7 +204,7 @@ final class LogReader {
     for (Change change = taken.poll(); change != null; change = taken.poll()) {
       Change latest = change.log.hasChangesAfter(end) ? change.log.latest(change.key) : null;
       long lastStamp = change.lastStamp;
-      if (latest != null && latest.number > end) {
+      if (sendsLatest && latest != null && latest.number > end) {
         lastStamp = Math.max(lastStamp, latest.lastStamp);
         if (!sentEarly.note(latest)) {
           mergeWaitingTurns();

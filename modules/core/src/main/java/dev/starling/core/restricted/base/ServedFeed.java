@@ -26,13 +26,18 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The base's end of one feed: what the leaf has yet to get, and how much room it has. */
 final class ServedFeed {
   private static final long FULL_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** A leaf whose turn takes longer lags, and gets the rest of that turn key by key. */
+  private static final long WHOLE_TURN_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** A comparison passes over this many keys for about the cost of sending one. */
   private static final int VISITS_PER_UNIT = 16;
@@ -72,6 +77,20 @@ final class ServedFeed {
   private boolean isTurnUnused;
 
   private long turnBegunNanos;
+
+  /** Null unless the leaf is to show the present turn as a whole. */
+  private @Nullable WholeTurn whole;
+
+  /** Whether the leaf keeps values back until a further message. */
+  private boolean owesEnd;
+
+  /**
+   * A turn with transactions. Later values could be parts of further ones, so it sends none.
+   *
+   * @param store as it was when the turn began
+   * @param written the keys that the leaf has written since, for which that store is too old
+   */
+  private record WholeTurn(CausalStore<OverlayKey, Value.Dictionary> store, Set<OverlayKey> written) {}
 
   /**
    * What a leaf asks for, and how the store of a round stands to that.
@@ -139,8 +158,11 @@ final class ServedFeed {
     fullNanos = now.nanos();
   }
 
-  /** Lets the leaf try a full store again after a pause. */
+  /** Gives up a whole turn that is late, and lets the leaf try a full store again after a pause. */
   void look(Now now) {
+    if (whole != null && now.nanos() - turnBegunNanos >= WHOLE_TURN_NANOS) {
+      setWhole(null);
+    }
     if (fullNanos != null && now.nanos() - fullNanos >= FULL_PAUSE_NANOS) {
       fullNanos = null;
       owesRoom = true;
@@ -157,16 +179,37 @@ final class ServedFeed {
   boolean needsLook() {
     return standing == Standing.BEHIND
         || fullNanos != null
+        || whole != null
         || !keeps.isEmpty()
         || changes.hasMissed();
   }
 
-  void beginTurn(Now now, Slice slice) {
+  private void setWhole(@Nullable WholeTurn next) {
+    whole = next;
+    changes.setSendsLatest(next == null);
+  }
+
+  /** While this holds, no further turn may begin. */
+  boolean isInWholeTurn() {
+    return whole != null;
+  }
+
+  /** The base has answered a write of the leaf. */
+  void handleWritten(OverlayKey key) {
+    if (whole != null) {
+      whole.written.add(key);
+    }
+  }
+
+  /** Begins a turn. The logs must have all changes of the store. */
+  void beginTurn(Now now, CausalStore<OverlayKey, Value.Dictionary> store, Slice slice) {
+    boolean isWhole = !changes.isInTurn() && differing.isEmpty() && changes.hasAtomicNews();
     LeafPace pace = parts.peers().leafPace(node);
     turnBegunNanos = now.nanos();
     turnNanos = turnBegunNanos + (pace == null ? 0 : pace.syncInterval().toNanos());
     isTurnUnused = true;
     changes.beginTurn(slice);
+    setWhole(isWhole && changes.isInTurn() ? new WholeTurn(store, new HashSet<>()) : null);
   }
 
   boolean hasEndedEmptyTurn() {
@@ -207,24 +250,29 @@ final class ServedFeed {
       int maxBytes,
       Slice slice) {
     Batch changed = new Batch(maxBytes);
+    WholeTurn turn = whole;
     changes.poll(
         slice,
         (key, lastStamp) -> {
-          var write = store.write(key);
+          var write = (turn == null || turn.written.contains(key) ? store : turn.store).write(key);
           changed.add(write == null ? Item.removal(key, lastStamp) : toItem(now, write));
           return !changed.isFull();
         });
     isTurnUnused &= changed.items.isEmpty();
+    if (!changes.isInTurn()) {
+      setWhole(null);
+    }
     Batch compared = new Batch(maxBytes);
     LongList lacked = page == null ? null : compare(now, store, page, compared, slice);
     changed.items.addAll(compared.items);
     slice.spend(changed.items.size());
-    if (changed.items.isEmpty() && lacked == null && !owesRoom) {
+    if (changed.items.isEmpty() && lacked == null && !owesRoom && !(owesEnd && whole == null)) {
       return null;
     }
     owesRoom = false;
+    owesEnd = whole != null;
     return new FeedMessage.Values(
-        open.feed(), round, changed.items, lacked, parts.writes().clockMillis(now), room());
+        open.feed(), round, changed.items, lacked, parts.writes().clockMillis(now), room(), owesEnd);
   }
 
   /** Returns the hashes without a match once the page has ended; otherwise null. */

@@ -2,7 +2,9 @@ package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.overlay.store.HiddenEntries;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.slice.Slices;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
@@ -24,9 +26,16 @@ final class StoreScan {
   private record Difference(
       CausalStore<OverlayKey, Value.Dictionary> before,
       CausalStore<OverlayKey, Value.Dictionary> after,
-      Queue<OverlayKey> keys) {}
+      Queue<OverlayKey> keys) {
+    /** A removal leaves no writer behind, but each result of atomic calls replaces the tip. */
+    boolean mayBeAtomic(@Nullable Write<OverlayKey, Value.Dictionary> write) {
+      return write == null
+          ? !before.writes(AtomicEntries.TIP).equals(after.writes(AtomicEntries.TIP))
+          : LeaderWriters.includes(write.dot().replica());
+    }
+  }
 
-  private record Unlogged(OverlayKey key, long stamp, long lastStamp, long number) {}
+  private record Unlogged(OverlayKey key, long stamp, long lastStamp, long number, boolean isAtomic) {}
 
   private final KeyIndex index;
   private final Slices slices;
@@ -101,16 +110,15 @@ final class StoreScan {
       OverlayKey key = difference.keys().remove();
       slice.spend(1);
       if (!HiddenEntries.includes(key)) {
-        handleChange(key, difference.before().write(key), difference.after().write(key));
+        handleChange(key, difference);
       }
     }
     return difference.keys().isEmpty();
   }
 
-  private void handleChange(
-      OverlayKey key,
-      @Nullable Write<OverlayKey, Value.Dictionary> before,
-      @Nullable Write<OverlayKey, Value.Dictionary> after) {
+  private void handleChange(OverlayKey key, Difference difference) {
+    Write<OverlayKey, Value.Dictionary> before = difference.before().write(key);
+    Write<OverlayKey, Value.Dictionary> after = difference.after().write(key);
     List<Region> regions = index.regionsOf(key);
     boolean hasReaders = false;
     for (Region region : regions) {
@@ -118,7 +126,7 @@ final class StoreScan {
       hasReaders |= region.log.hasReaders();
     }
     if (hasReaders) {
-      unlogged.add(new Unlogged(key, stampOf(after), stampOf(before), count++));
+      unlogged.add(new Unlogged(key, stampOf(after), stampOf(before), count++, difference.mayBeAtomic(after)));
     }
     if (before == null || after == null) {
       if (store.get(key) != null) {
@@ -138,6 +146,9 @@ final class StoreScan {
       for (Region region : regions) {
         if (region.log.hasReaders()) {
           region.log.append(change.key(), stampOf(write), change.lastStamp());
+          if (change.isAtomic()) {
+            region.log.markAtomic();
+          }
         }
       }
       if (write == null) {

@@ -38,6 +38,11 @@ final class Download {
   /** Beyond this many processes, the keys of a leaf are moved to one round of one of them. */
   private static final int MAX_PROCESSES = 8;
 
+  /** Beyond these, the values of one turn are shown in parts. */
+  private static final int MAX_HELD_ITEMS = 4_096;
+
+  private static final long MAX_HELD_BYTES = 1 << 20;
+
   private final FeedParts parts;
   private final LeafStore store;
   private final Conversion conversion;
@@ -56,6 +61,10 @@ final class Download {
   /** The keys that the leaf has kept as they are, although the base has said otherwise. */
   private final Set<OverlayKey> waiting = new LinkedHashSet<>();
 
+  /** The values that wait for the end of their turn, because it may have transactions. */
+  private List<Item> held = new ArrayList<>(0);
+
+  private long heldBytes;
   private final FeedMessage.Open request;
   private final Doubts doubts;
   private long beganMillis;
@@ -226,7 +235,17 @@ final class Download {
     parts.links().send(base.node(), new FeedMessage.Page(pageEnd, LongList.copyOf(hashes)));
   }
 
+  /** Writes of this leaf are about to be confirmed. Values that have arrived before are older. */
+  void handleWritten() {
+    held.removeIf(item -> store.unconfirmed(item.key()) instanceof Unconfirmed own && !own.isDelayed());
+  }
+
   void handleValues(Now now, FeedMessage.Values values) {
+    held.addAll(values.items());
+    heldBytes += values.items().stream().mapToLong(Scope::weight).sum();
+    if (values.more() && held.size() < MAX_HELD_ITEMS && heldBytes < MAX_HELD_BYTES) {
+      return;
+    }
     Map<OverlayKey, Item> taken = new LinkedHashMap<>();
     Set<OverlayKey> aside = new LinkedHashSet<>();
     for (Item item : withRemovals(values)) {
@@ -294,9 +313,11 @@ final class Download {
     }
   }
 
-  /** Adds the keys that the base lacks, as removals that are older than any value. */
+  /** Takes the held values, and the keys that the base lacks as removals older than any value. */
   private List<Item> withRemovals(FeedMessage.Values values) {
-    List<Item> items = new ArrayList<>(values.items());
+    List<Item> items = held;
+    held = new ArrayList<>(0);
+    heldBytes = 0;
     items.forEach(item -> page.remove(item.key()));
     if (values.lacked() != null) {
       Set<Long> lacked = new HashSet<>();

@@ -336,6 +336,7 @@ public final class FeedClient implements Protocol, Upstream {
       timeout.handleAnswered(now.elapsedNanos() - up.sentNanos());
       problems.handleProgress();
       down.mark(now, written.round());
+      down.handleWritten();
       up.handleWritten(now, written);
     } else if (message instanceof FeedMessage.Kept kept && kept.feed() == feed) {
       acks.handleKept(kept.ack());

@@ -137,6 +137,9 @@ final class FeedCodec {
     if (values.lacked() != null) {
       putLongs(out, "lacked", values.lacked());
     }
+    if (values.more()) {
+      out.put("more", true);
+    }
     putRoom(out, values.room());
     out.put("round", values.round());
   }
@@ -243,7 +246,8 @@ final class FeedCodec {
         items(in),
         in.get("lacked") == null ? null : longs(in, "lacked"),
         in.integer("clock"),
-        room(in));
+        room(in),
+        in.get("more") != null && in.bool("more"));
   }
 
   private static FeedMessage.Writes writes(FieldReader in) throws FieldException {

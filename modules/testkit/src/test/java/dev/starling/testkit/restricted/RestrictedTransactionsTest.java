@@ -1,0 +1,123 @@
+package dev.starling.testkit.restricted;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.swarm.SharedMap;
+import dev.starling.testkit.support.RestrictedFleet;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A restricted leaf that has caught up shows the keys of a transaction together. */
+@Tag("slow")
+class RestrictedTransactionsTest extends RestrictedFleet {
+  private static final int KEYS = 60;
+
+  private void writeAll(String name, String value) {
+    swarm
+        .node(A)
+        .transact(tx -> {
+          IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, name), "k" + i, value));
+          return 0;
+        });
+  }
+
+  /** Random text, which no link can compress. */
+  private static String text(int seed, int characters) {
+    byte[] bytes = new byte[characters / 2];
+    new SplittableRandom(seed).nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  /** Each turn has several messages, and further transactions come while it is sent. */
+  @ParameterizedTest
+  @CsvSource({"60, 2000", "600, 100"})
+  void moneyIsNeverInFlight(int accounts, int characters) {
+    start(A, TRUCK);
+    swarm.link(A, TRUCK).roundTrip(ofMillis(60)).rate(2_000_000);
+    SharedMap<String, String> bank = map(A, "limits");
+    IntStream.range(0, accounts).forEach(i -> bank.put("k" + i, "1 " + text(i, characters)));
+    settle();
+    List<FeedMessage.Values> messages = sent(A, FeedMessage.Values.class);
+    SplittableRandom random = new SplittableRandom(1);
+    Set<Map<String, String>> states = new HashSet<>();
+    for (int step = 0; step < 400; step++) {
+      int first = random.nextInt(accounts);
+      int distance = 1 + random.nextInt(accounts / 4);
+      var _ =
+          swarm
+              .node(A)
+              .transactAsync(tx -> {
+                for (int i = 0; i < 3; i++) {
+                  String from = "k" + (first + i) % accounts;
+                  String to = "k" + (first + i + distance) % accounts;
+                  int amount = tx.remove(bank, from).map(this::amount).orElse(0);
+                  amount += tx.get(bank, to).map(this::amount).orElse(0);
+                  tx.put(bank, to, amount + " " + text(first + i, characters));
+                  if (i > 0) {
+                    tx.put(bank, from, "0 " + text(-first - i, characters));
+                  }
+                }
+                return 0;
+              });
+      swarm.advance(ofMillis(10));
+      Map<String, String> shown = map(TRUCK, "limits").entries();
+      assertEquals(accounts, shown.values().stream().mapToInt(this::amount).sum(), "step " + step);
+      states.add(shown);
+    }
+    assertTrue(states.size() > 2, "the leaf follows");
+    assertTrue(messages.stream().anyMatch(FeedMessage.Values::more), "a turn has several messages");
+    settle();
+    assertMap(bank.entries(), "limits", TRUCK);
+  }
+
+  private int amount(String value) {
+    return Integer.parseInt(value.substring(0, value.indexOf(' ')));
+  }
+
+  @Test
+  void aLeafThatLagsGetsTheKeysOneByOne() {
+    start(A, TRUCK);
+    swarm.link(A, TRUCK).roundTrip(ofMillis(200)).rate(30_000);
+    settle();
+    swarm.node(A).transact(tx -> {
+      IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, "limits"), "k" + i, text(i, 4_000)));
+      return 0;
+    });
+    swarm.advance(ofSeconds(15));
+    int shown = map(TRUCK, "limits").size();
+    assertTrue(shown > 0 && shown < KEYS, shown + " keys");
+    swarm.advance(ofSeconds(120));
+    assertMap(map(A, "limits").entries(), "limits", TRUCK);
+  }
+
+  @Test
+  void aValueThatWaitsReplacesNoLaterWriteOfTheLeaf() {
+    start(A, TRUCK);
+    swarm.link(A, TRUCK).roundTrip(ofMillis(60)).rate(1_000_000);
+    for (int delayMillis = 200; delayMillis < 1_500; delayMillis += 400) {
+      writeAll("own", text(delayMillis, 3_000));
+      swarm.advance(ofMillis(delayMillis));
+      var atOnce = map(TRUCK, "own").withAck(Ack.ONE);
+      IntStream.range(0, KEYS).forEach(i -> atOnce.put("k" + i, "truck"));
+      for (int step = 0; step < 100; step++) {
+        swarm.advance(ofMillis(50));
+        assertEquals(Set.of("truck"), Set.copyOf(map(TRUCK, "own").entries().values()));
+      }
+      assertMap(map(A, "own").entries(), "own", TRUCK);
+    }
+  }
+}
