@@ -135,6 +135,25 @@ class WatchTest {
   }
 
   @Test
+  void aRefusedWriteThatTheListenerHasReadIsTakenBack() {
+    var _ =
+        map("a")
+            .watch(change -> {
+              if (change.key().equals("first")) {
+                worldOf(swarm).disks().stall("a", ofSeconds(2));
+                worldOf(swarm).disks().makeReadOnly("a");
+                var _ = map("a").put("k", 7);
+                var _ = map("a").get("k");
+              } else {
+                changes.add(change);
+              }
+            });
+    settle(map("a").put("first", 1));
+    swarm.advance(ofSeconds(5));
+    assertEquals(List.of(change(7, null)), changes);
+  }
+
+  @Test
   void refusedWritesNeverReachTheCopy() {
     settle(map("a").put("k", 1));
     for (int i = 0; i < 2; i++) {

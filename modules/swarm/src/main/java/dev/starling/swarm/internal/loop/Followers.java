@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.loop.SharedIndex.Draft;
 import java.util.ArrayList;
@@ -12,8 +13,11 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** The followers of a {@link SharedIndex}, whose monitor guards all but {@link #afterInput}. */
+/** The followers of a {@link SharedIndex}, whose monitor guards their list and their news. */
 final class Followers {
   private final Map<String, List<Follower>> byPrefix = new HashMap<>();
 
@@ -29,6 +33,25 @@ final class Followers {
 
   /** Lets a node without followers pay nothing for a change. */
   boolean any;
+
+  private final ScopedValue<Follower> reader = ScopedValue.newInstance();
+
+  /** How many threads read for a follower. Most reads need look no further. */
+  private final AtomicInteger readers = new AtomicInteger();
+
+  boolean callFor(Follower follower, BooleanSupplier work) {
+    readers.incrementAndGet();
+    try {
+      return ScopedValue.where(reader, follower).call(work::getAsBoolean);
+    } finally {
+      readers.decrementAndGet();
+    }
+  }
+
+  /** Returns the follower for which the calling thread reads; null if there is none. */
+  @Nullable Follower ofThread() {
+    return readers.get() > 0 && reader.isBound() ? reader.get() : null;
+  }
 
   void add(Follower follower) {
     byPrefix.computeIfAbsent(follower.prefix(), _ -> new ArrayList<>(1)).add(follower);
@@ -59,7 +82,7 @@ final class Followers {
     }
   }
 
-  void mark(OverlayKey key, boolean exists) {
+  void mark(OverlayKey key, @Nullable Value before, @Nullable Value after) {
     if (!SharedKey.isShared(key)) {
       return;
     }
@@ -69,7 +92,7 @@ final class Followers {
         break;
       }
       for (Follower follower : byPrefix.getOrDefault(id.substring(0, length), List.of())) {
-        follower.mark(id, exists);
+        follower.mark(id, before, after);
         tell(follower);
       }
     }

@@ -6,7 +6,6 @@ import dev.starling.swarm.SharedMap.Change;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Other programs can write several texts that stand for one key, such as {@code 7} and {@code
  * 007}. As in a listing, the last of them in their order counts.
  */
-final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
+final class TypedCopy<K, V> implements CollectionWatch.Listener {
   private record Shown<V>(String text, Value stored, V value) {}
 
   private final NamedCollection data;
@@ -45,7 +44,7 @@ final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
   }
 
   @Override
-  public void accept(String text, @Nullable Value value) {
+  public void accept(String text, @Nullable Value value, @Nullable Value passed) {
     K key = keyOf(text, value != null);
     if (key == null) {
       return;
@@ -71,6 +70,11 @@ final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
     Change<K, V> last = failed.remove(key);
     if (last != null || !isSame) {
       tell(new Change<>(key, last == null ? valueOf(before) : last.before(), valueOf(after)));
+    } else if (passed != null) {
+      V had = before == null ? data.orReport(text, () -> decode.apply(passed)) : before.value();
+      if (had != null) {
+        tell(new Change<>(key, had, valueOf(after)));
+      }
     }
   }
 

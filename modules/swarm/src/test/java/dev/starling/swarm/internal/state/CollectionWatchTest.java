@@ -69,7 +69,7 @@ class CollectionWatchTest {
   void onlyKeysThatExistOrWereDeliveredWait() throws InterruptedException {
     put("delivered", 0);
     CollectionWatch watch =
-        CollectionWatch.begin(data, "", (key, value) -> changes.add(key + "=" + value));
+        CollectionWatch.begin(data, "", (key, value, _) -> changes.add(key + "=" + value));
     Runnable load = runs.take();
     assertEquals(
         List.of(), changes, "the event loop and the caller leave the listing to the listener");
@@ -102,7 +102,7 @@ class CollectionWatchTest {
         CollectionWatch.begin(
             data,
             "",
-            (key, value) -> {
+            (key, value, _) -> {
               changes.add(key);
               if (value == null && away.get()) {
                 throw new IllegalStateException("the database is away");
@@ -140,7 +140,7 @@ class CollectionWatchTest {
         CollectionWatch.begin(
             data,
             "",
-            (key, value) -> {
+            (key, value, _) -> {
               changes.add(key + "=" + value);
               remove(key);
             });
