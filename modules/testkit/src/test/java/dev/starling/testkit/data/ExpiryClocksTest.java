@@ -288,7 +288,12 @@ class ExpiryClocksTest {
     restart("c", ofHours(1));
     swarm.advance(ofSeconds(15));
     assertEquals(0, map("c").size(), "they are hidden");
-    swarm.node("c").map("status", String.class, String.class).put("c", "up").toCompletableFuture().join();
+    swarm
+        .node("c")
+        .map("status", String.class, String.class)
+        .put("c", "up")
+        .toCompletableFuture()
+        .join();
     swarm.advance(ofSeconds(5));
     swarm.healAll();
     swarm.advance(ofSeconds(40));

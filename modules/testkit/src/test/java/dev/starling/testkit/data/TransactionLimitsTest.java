@@ -119,16 +119,20 @@ class TransactionLimitsTest extends ThreeVoters {
     SharedMap<Integer, String> map = small.node("a").map("m", Integer.class, String.class);
     String value = "v".repeat(5_000);
     assertThrows(
-        OverlayException.class, () -> IntStream.range(0, 300).forEach(i -> map.putIfAbsent(i, value)));
+        OverlayException.class,
+        () -> IntStream.range(0, 300).forEach(i -> map.putIfAbsent(i, value)));
     int full = map.size();
     IntConsumer replaceOneWith =
         bytes ->
-            small.node("a").transact(tx -> {
-              tx.put(map, -1, "s".repeat(bytes));
-              return tx.remove(map, 0);
-            });
+            small
+                .node("a")
+                .transact(tx -> {
+                  tx.put(map, -1, "s".repeat(bytes));
+                  return tx.remove(map, 0);
+                });
 
-    String why = assertThrows(OverlayException.class, () -> replaceOneWith.accept(6_000)).getMessage();
+    String why =
+        assertThrows(OverlayException.class, () -> replaceOneWith.accept(6_000)).getMessage();
     assertTrue(why.contains("last tenth"), why);
     replaceOneWith.accept(4_000);
     assertEquals(List.of(full, 4_000), List.of(map.size(), map.get(-1).orElseThrow().length()));

@@ -93,10 +93,12 @@ class RestrictedTransactionsTest extends RestrictedFleet {
     start(A, TRUCK);
     swarm.link(A, TRUCK).roundTrip(ofMillis(200)).rate(30_000);
     settle();
-    swarm.node(A).transact(tx -> {
-      IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, "limits"), "k" + i, text(i, 4_000)));
-      return 0;
-    });
+    swarm
+        .node(A)
+        .transact(tx -> {
+          IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, "limits"), "k" + i, text(i, 4_000)));
+          return 0;
+        });
     swarm.advance(ofSeconds(15));
     int shown = map(TRUCK, "limits").size();
     assertTrue(shown > 0 && shown < KEYS, shown + " keys");

@@ -90,7 +90,8 @@ final class ServedFeed {
    * @param store as it was when the turn began
    * @param written the keys that the leaf has written since, for which that store is too old
    */
-  private record WholeTurn(CausalStore<OverlayKey, Value.Dictionary> store, Set<OverlayKey> written) {}
+  private record WholeTurn(
+      CausalStore<OverlayKey, Value.Dictionary> store, Set<OverlayKey> written) {}
 
   /**
    * What a leaf asks for, and how the store of a round stands to that.
@@ -272,7 +273,13 @@ final class ServedFeed {
     owesRoom = false;
     owesEnd = whole != null;
     return new FeedMessage.Values(
-        open.feed(), round, changed.items, lacked, parts.writes().clockMillis(now), room(), owesEnd);
+        open.feed(),
+        round,
+        changed.items,
+        lacked,
+        parts.writes().clockMillis(now),
+        room(),
+        owesEnd);
   }
 
   /** Returns the hashes without a match once the page has ended; otherwise null. */

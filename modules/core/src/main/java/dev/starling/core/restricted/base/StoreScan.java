@@ -35,7 +35,8 @@ final class StoreScan {
     }
   }
 
-  private record Unlogged(OverlayKey key, long stamp, long lastStamp, long number, boolean isAtomic) {}
+  private record Unlogged(
+      OverlayKey key, long stamp, long lastStamp, long number, boolean isAtomic) {}
 
   private final KeyIndex index;
   private final Slices slices;
@@ -126,7 +127,9 @@ final class StoreScan {
       hasReaders |= region.log.hasReaders();
     }
     if (hasReaders) {
-      unlogged.add(new Unlogged(key, stampOf(after), stampOf(before), count++, difference.mayBeAtomic(after)));
+      unlogged.add(
+          new Unlogged(
+              key, stampOf(after), stampOf(before), count++, difference.mayBeAtomic(after)));
     }
     if (before == null || after == null) {
       if (store.get(key) != null) {

@@ -88,7 +88,9 @@ final class CollectionLists {
       case MAP ->
           AtomicMap.of(swarm.map(name, String.class, Value.class))
               .entries()
-              .map(it -> new Listing.Item(kind, name, it.getKey(), it.getValue().value(), it.getValue().owner()));
+              .map(it ->
+                  new Listing.Item(
+                      kind, name, it.getKey(), it.getValue().value(), it.getValue().owner()));
       case SET ->
           swarm.set(name, String.class).asSet().stream()
               .map(element -> new Listing.Item(kind, name, element, Value.TRUE));
@@ -96,7 +98,10 @@ final class CollectionLists {
           Stream.iterate(
                   Listing.ofCollection(swarm, Paging.part(null), kind, name),
                   Objects::nonNull,
-                  page -> nextKey(page) == null ? null : Listing.ofCollection(swarm, Paging.part(nextKey(page)), kind, name))
+                  page ->
+                      nextKey(page) == null
+                          ? null
+                          : Listing.ofCollection(swarm, Paging.part(nextKey(page)), kind, name))
               .flatMap(page -> page.items().stream());
     };
   }

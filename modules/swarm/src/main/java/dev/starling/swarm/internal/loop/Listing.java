@@ -56,7 +56,8 @@ final class Listing {
 
   /** Returns the keys in their order. */
   Stream<String> keys() {
-    return foundOrChangedKeys().filter(key -> replaced.get(key) != null || !replaced.containsKey(key));
+    return foundOrChangedKeys()
+        .filter(key -> replaced.get(key) != null || !replaced.containsKey(key));
   }
 
   /** Returns the entries in the order of their keys. The scan must have read the values. */

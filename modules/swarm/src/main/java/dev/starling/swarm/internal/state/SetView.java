@@ -116,7 +116,9 @@ final class SetView<E> implements SharedSet<E> {
             change -> listener.accept(new Change<>(change.key(), !change.isRemoval())));
     // Other programs may store any value for an element, and a new one is no change.
     return CollectionWatch.begin(
-        data, "", (key, value, passed) -> copy.accept(key, value == null ? null : Value.TRUE, passed));
+        data,
+        "",
+        (key, value, passed) -> copy.accept(key, value == null ? null : Value.TRUE, passed));
   }
 
   @Override

@@ -56,7 +56,8 @@ class FeedCodecTest {
                     30),
             "feed_page", new FeedMessage.Page(KEY, LongList.wrap(777)),
             "feed_values",
-                new FeedMessage.Values(2, 4, List.of(VALUE), LongList.wrap(777), 50, Room.of(200), false),
+                new FeedMessage.Values(
+                    2, 4, List.of(VALUE), LongList.wrap(777), 50, Room.of(200), false),
             "feed_writes", new FeedMessage.Writes(6, ONE, List.of(Item.removal(KEY, 9)), true, ONE),
             "feed_written", new FeedMessage.Written(2, 5, Map.of(1L, 0L), 50, new Room(250, 200)),
             "feed_keep", new FeedMessage.Keep(Ack.MAJORITY),
