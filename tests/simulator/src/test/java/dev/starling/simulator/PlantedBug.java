@@ -101,9 +101,9 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   ACKNOWLEDGED_BEFORE_STORED(
       new Patch(
           "overlay/TacticalOverlay",
-          "(now, new StateJournal.Changes(deltas), waiter);",
+          "(now, entry, waiter);",
           """
-          (new StateJournal.Changes(deltas));
+          (entry);
           synchronizer.handleWritten(now, replica.commit(now));
           outcome.done();
           """)),

@@ -534,10 +534,9 @@ public final class TacticalOverlay implements Protocol {
       durability.afterAll(now, waiter);
       return false;
     }
-    durability.store(
-        now,
-        writeGuards.isEmpty() ? new StateJournal.Changes(deltas) : replica.guardedChanges(deltas),
-        waiter);
+    StateJournal.Changes entry =
+        writeGuards.isEmpty() ? new StateJournal.Changes(deltas) : replica.guardedChanges(deltas);
+    durability.store(now, entry, waiter);
     return true;
   }
 
