@@ -15,11 +15,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a start, a node gives way with its unconfirmed guarded writes, and with no others. */
+@Tag("slow")
 class RestartedHolderTest extends ThreeVoters {
   @BeforeEach
   void giveDisks() {

@@ -9,17 +9,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.guard.Client;
 import dev.starling.testkit.support.ThreeVoters;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lost lease of c guards the work that is still under way on that node, and nothing else. */
+@Tag("slow")
 class WorkersTest extends ThreeVoters {
   private final ExecutorService worker = Executors.newSingleThreadExecutor();
 
@@ -163,6 +167,20 @@ class WorkersTest extends ThreeVoters {
     assertEquals(51, await(onWorker(() -> map("c").async().update("n", n -> n.orElse(0) + 1))));
     Lease other = await(swarm.node("c").lock("other").acquireAsync(WAIT));
     await(onWorker(() -> map("c").guardedBy(other).put("n", 52)));
+  }
+
+  @Test
+  void onlyTheProcessesOfItsOwnNodeWorkForABeamProcess() {
+    var holder = new Client("beam", 1).scope();
+    await(holder.call(() -> lock("c").atMost(ofSeconds(2)).acquireAsync(WAIT)));
+    holder.call(() -> read("c"));
+    overrun();
+    assertFalse(guardsWorker("n"));
+    for (Client other : List.of(new Client("beam", 2), new Client("far", 1), Client.ANONYMOUS)) {
+      var written = other.scope().call(() -> map("c").put("n", 1));
+      boolean isRefused = await(written.handle((_, failure) -> failure != null));
+      assertEquals(other.node().equals("beam"), isRefused, other.toString());
+    }
   }
 
   @Test
