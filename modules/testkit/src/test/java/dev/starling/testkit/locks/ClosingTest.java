@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,18 +103,16 @@ class ClosingTest extends ThreeVoters {
   }
 
   @Test
-  void aFunctionThatUnlocksDoesNotWaitForItself() {
+  void aFunctionThatUnlocksDoesNotWaitForItselfAndDoesNotCount() {
     Lock lock = lock("c").asLock();
     lock.lock();
     Duration began = swarm.elapsed();
-    var _ =
-        map("c")
-            .update(
-                "n",
-                _ -> {
-                  lock.unlock();
-                  return 1;
-                });
+    Function<Optional<Integer>, Integer> unlocking =
+        _ -> {
+          lock.unlock();
+          return 1;
+        };
+    assertThrows(OverlayException.class, () -> map("c").update("n", unlocking));
     assertTrue(swarm.elapsed().minus(began).compareTo(ofSeconds(1)) < 0);
   }
 

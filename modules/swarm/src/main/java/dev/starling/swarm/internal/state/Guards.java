@@ -119,6 +119,11 @@ record Guards(
     return new Guards(all, own.lasting(), terms, false);
   }
 
+  /** Returns these guards with one that counts even after its holder has closed it. */
+  Guards naming(WriteGuard lease) {
+    return and(new Guards(List.of(lease), null, List.of(), false));
+  }
+
   /** Returns whether a write with {@link #present} guards is under a certain lease. */
   boolean includes(WriteGuard lease) {
     return named.contains(lease) || (acquired != null && acquired.includes(lease));
