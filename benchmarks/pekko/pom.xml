@@ -13,7 +13,7 @@
   <description>Apache Pekko: Artery over TCP, and Distributed Data</description>
 
   <properties>
-    <pekko.version>1.7.1</pekko.version>
+    <pekko.version>2.1.0</pekko.version>
   </properties>
 
   <dependencies>
