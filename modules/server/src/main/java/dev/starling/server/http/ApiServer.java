@@ -174,7 +174,7 @@ public final class ApiServer implements AutoCloseable {
         requireAcceptable(exchange, endpoint);
         checkTrailingSlash(exchange, endpoint);
         checkIdempotencyKey(exchange, endpoint);
-        exchange.passTo(endpoint);
+        exchange.handleWith(endpoint);
         logWarnings(exchange, endpoint);
         return;
       }

@@ -657,7 +657,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (kept == null) {
       subscribe(listener);
     } else {
-      loop.input((core, now) -> kept.passTo(views.events, listener));
+      loop.input((core, now) -> kept.addListener(views.events, listener));
     }
   }
 

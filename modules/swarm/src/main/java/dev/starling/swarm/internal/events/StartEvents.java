@@ -26,7 +26,7 @@ public final class StartEvents {
   }
 
   /** Adds a listener that gets the kept events first. */
-  public void passTo(EventHub events, Consumer<SwarmEvent> listener) {
+  public void addListener(EventHub events, Consumer<SwarmEvent> listener) {
     Subscription subscription = events.subscribe(listener);
     kept.forEach(event -> events.emitTo(subscription, event));
     kept.clear();
