@@ -59,6 +59,7 @@ record Commands(Path benchmarks, Path java) {
       command.addAll(beamMain("messages_beam"));
     } else {
       command.addAll(List.of(java.toString(), HEAP));
+      command.addAll(contender.jvmOptions());
       if (certificates != null) {
         command.add("-Dstarling.certificates=" + certificates);
       }

@@ -46,7 +46,12 @@ enum Contender {
 
   /** Returns the additional JVM options of this contender. */
   List<String> jvmOptions() {
-    return this == STARLING_C1 ? List.of("-XX:TieredStopAtLevel=1") : List.of();
+    return switch (this) {
+      case STARLING_C1 -> List.of("-XX:TieredStopAtLevel=1");
+      // Its transport does not start without this.
+      case PEKKO, PEKKO_MAP -> List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
+      default -> List.of();
+    };
   }
 
   /** Returns the name on the command line. */
