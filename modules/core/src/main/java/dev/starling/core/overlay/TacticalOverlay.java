@@ -101,6 +101,8 @@ public final class TacticalOverlay implements Protocol {
   /** The leases of the writes within {@link #under}. */
   private List<WriteGuard> writeGuards = List.of();
 
+  private boolean presumed;
+
   private BooleanSupplier held = () -> false;
   private BiFunction<OverlayKey, Value.@Nullable Dictionary, WriteCallback> noteWatcher =
       (key, note) -> WriteCallback.IGNORED;
@@ -528,7 +530,7 @@ public final class TacticalOverlay implements Protocol {
       throw notKept(refusal);
     }
     List<Delta<OverlayKey, Value.Dictionary>> deltas =
-        replica.stage(now, values, unlimited, writeGuards);
+        replica.stage(now, values, unlimited, writeGuards, presumed);
     Durability.Callback waiter = new Write(deltas, outcome);
     if (deltas.isEmpty()) {
       durability.afterAll(now, waiter);
@@ -667,9 +669,14 @@ public final class TacticalOverlay implements Protocol {
     }
   }
 
-  /** Makes the writes of an action under leases of this node. */
-  public void under(List<WriteGuard> leases, Runnable writes) {
+  /**
+   * Makes the writes of an action under leases of this node.
+   *
+   * @param onlyPresumed whether their thread only seems to work for those
+   */
+  public void under(List<WriteGuard> leases, boolean onlyPresumed, Runnable writes) {
     writeGuards = leases;
+    presumed = onlyPresumed;
     try {
       writes.run();
     } finally {

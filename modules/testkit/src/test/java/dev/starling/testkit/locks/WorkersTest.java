@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
@@ -13,6 +14,7 @@ import dev.starling.swarm.internal.guard.Client;
 import dev.starling.testkit.support.ThreeVoters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -167,6 +169,21 @@ class WorkersTest extends ThreeVoters {
     assertEquals(51, await(onWorker(() -> map("c").async().update("n", n -> n.orElse(0) + 1))));
     Lease other = await(swarm.node("c").lock("other").acquireAsync(WAIT));
     await(onWorker(() -> map("c").guardedBy(other).put("n", 52)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theHolderReplacesNothingThatAnotherThreadHasWrittenSinceTheLoss(boolean removes) {
+    takeBriefly();
+    write(map("c"), 1);
+    overrun();
+    await(onWorker(() -> map("c").put("n", 19)));
+    await(onWorker(() -> map("c").put("n", 20)));
+    if (removes) {
+      await(onWorker(() -> map("c").remove("n")));
+    }
+    assertThrows(CompletionException.class, () -> write(map("c"), 2));
+    assertEquals(removes ? 0 : 20, read("c"));
   }
 
   @Test

@@ -37,8 +37,9 @@ public final class ThreadGuards {
    * The leases that a write has from its thread.
    *
    * @param lasting null if there are none
+   * @param presumed whether the lost ones are those of other threads, for which it seems to work
    */
-  public record Leases(@Nullable GuardGroup lasting, List<WriteGuard> lost) {}
+  public record Leases(@Nullable GuardGroup lasting, List<WriteGuard> lost, boolean presumed) {}
 
   /** No lease ends before this time. */
   private record Look(Deadline due, Hold.Source clock) {}
@@ -219,7 +220,8 @@ public final class ThreadGuards {
       group = own.lasting();
       holds = own.lostFor(keys, named);
     }
-    if (isPlain && named.isEmpty() && group == null && holds.isEmpty()) {
+    boolean mayBeWorker = isPlain && named.isEmpty() && group == null && holds.isEmpty();
+    if (mayBeWorker) {
       noticeEnds();
       holds = anyLost ? lostForWorker(caller, own, keys) : List.of();
     }
@@ -228,7 +230,8 @@ public final class ThreadGuards {
     }
     return new Leases(
         group,
-        holds.isEmpty() ? List.of() : holds.stream().map(ThreadRecord::writeGuardOf).toList());
+        holds.isEmpty() ? List.of() : holds.stream().map(ThreadRecord::writeGuardOf).toList(),
+        mayBeWorker && !holds.isEmpty());
   }
 
   private synchronized List<Hold> lostForWorker(

@@ -24,13 +24,23 @@ import org.jspecify.annotations.Nullable;
  * @param acquired those of the thread's locks that last; null if there are none
  * @param terms the terms among the named ones, which can end before their lease
  * @param scoped whether those of the writing thread count, too
+ * @param presumed whether the named ones are lost leases for which the thread only seems to work
  */
 record Guards(
-    List<WriteGuard> named, @Nullable GuardGroup acquired, List<TaskTerm> terms, boolean scoped) {
+    List<WriteGuard> named,
+    @Nullable GuardGroup acquired,
+    List<TaskTerm> terms,
+    boolean scoped,
+    boolean presumed) {
   static final Guards OF_THREAD = new Guards(List.of(), null, List.of(), true);
   static final Guards NONE = new Guards(List.of(), null, List.of(), false);
 
   private static final ScopedValue<Boolean> BEYOND_TERM = ScopedValue.newInstance();
+
+  Guards(
+      List<WriteGuard> named, @Nullable GuardGroup acquired, List<TaskTerm> terms, boolean scoped) {
+    this(named, acquired, terms, scoped, false);
+  }
 
   /** Tells its keys, which most writes are never asked for. */
   interface Write {
@@ -116,7 +126,7 @@ record Guards(
     if (!own.lost().isEmpty()) {
       all = Stream.concat(all.stream(), own.lost().stream()).toList();
     }
-    return new Guards(all, own.lasting(), terms, false);
+    return new Guards(all, own.lasting(), terms, false, own.presumed());
   }
 
   /** Returns these guards with one that counts even after its holder has closed it. */
@@ -135,7 +145,9 @@ record Guards(
   }
 
   boolean isSameAs(Guards other) {
-    return named.equals(other.named) && Objects.equals(acquired, other.acquired);
+    return named.equals(other.named)
+        && Objects.equals(acquired, other.acquired)
+        && presumed == other.presumed;
   }
 
   /** See {@link WriteGuard#isSucceeded}. */

@@ -376,7 +376,10 @@ final class OverlayWrites {
 
     final void make(SwarmCore core, Now now) {
       core.overlay()
-          .under(leases.writeGuards(now), () -> outcome.result = perform(core.overlay(), now));
+          .under(
+              leases.writeGuards(now),
+              leases.presumed(),
+              () -> outcome.result = perform(core.overlay(), now));
       awaitAck(core, now);
     }
 
@@ -658,6 +661,7 @@ final class OverlayWrites {
         core.overlay()
             .under(
                 puts.get(0).leases.writeGuards(now),
+                puts.get(0).leases.presumed(),
                 () -> core.overlay().putAll(now, values, this));
         puts.forEach(put -> put.awaitAck(core, now));
       } catch (OverlayException notAccepted) {
