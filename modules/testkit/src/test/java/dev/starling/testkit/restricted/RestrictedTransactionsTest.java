@@ -26,11 +26,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RestrictedTransactionsTest extends RestrictedFleet {
   private static final int KEYS = 60;
 
-  private void writeAll(String name, String value) {
+  private void writeAll(String name, int seed) {
     swarm
         .node(A)
         .transact(tx -> {
-          IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, name), "k" + i, value));
+          IntStream.range(0, KEYS)
+              .forEach(i -> tx.put(map(A, name), "k" + i, text(seed + i, 4_000)));
           return 0;
         });
   }
@@ -93,12 +94,7 @@ class RestrictedTransactionsTest extends RestrictedFleet {
     start(A, TRUCK);
     swarm.link(A, TRUCK).roundTrip(ofMillis(200)).rate(30_000);
     settle();
-    swarm
-        .node(A)
-        .transact(tx -> {
-          IntStream.range(0, KEYS).forEach(i -> tx.put(map(A, "limits"), "k" + i, text(i, 4_000)));
-          return 0;
-        });
+    writeAll("limits", 0);
     swarm.advance(ofSeconds(15));
     int shown = map(TRUCK, "limits").size();
     assertTrue(shown > 0 && shown < KEYS, shown + " keys");
@@ -106,12 +102,14 @@ class RestrictedTransactionsTest extends RestrictedFleet {
     assertMap(map(A, "limits").entries(), "limits", TRUCK);
   }
 
+  /** The writes of the leaf also make the rest of the turn needless, which must still end. */
   @Test
   void aValueThatWaitsReplacesNoLaterWriteOfTheLeaf() {
     start(A, TRUCK);
-    swarm.link(A, TRUCK).roundTrip(ofMillis(60)).rate(1_000_000);
+    swarm.link(A, TRUCK).roundTrip(ofMillis(60)).rate(400_000);
     for (int delayMillis = 200; delayMillis < 1_500; delayMillis += 400) {
-      writeAll("own", text(delayMillis, 3_000));
+      var _ = map(A, "limits").put("first", "at " + delayMillis);
+      writeAll("own", delayMillis);
       swarm.advance(ofMillis(delayMillis));
       var atOnce = map(TRUCK, "own").withAck(Ack.ONE);
       IntStream.range(0, KEYS).forEach(i -> atOnce.put("k" + i, "truck"));
@@ -120,6 +118,7 @@ class RestrictedTransactionsTest extends RestrictedFleet {
         assertEquals(Set.of("truck"), Set.copyOf(map(TRUCK, "own").entries().values()));
       }
       assertMap(map(A, "own").entries(), "own", TRUCK);
+      assertMap(Map.of("first", "at " + delayMillis), "limits", TRUCK);
     }
   }
 }

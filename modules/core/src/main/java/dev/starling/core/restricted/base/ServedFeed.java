@@ -237,7 +237,7 @@ final class ServedFeed {
   }
 
   boolean hasWork() {
-    return changes.isInTurn() || page != null || owesRoom;
+    return changes.isInTurn() || page != null || owesRoom || whole != null || owesEnd;
   }
 
   /**
