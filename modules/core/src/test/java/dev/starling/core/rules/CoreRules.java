@@ -87,11 +87,15 @@ final class CoreRules {
   static final Set<String> IMPURE_FORMS =
       Set.of(
           "dev.starling.crdt.OrSet.empty()",
+          "dev.starling.crdt.OrSet.received(java.util.Map, dev.starling.crdt.CausalContext)",
           "dev.starling.crdt.LwwRegister.of(java.lang.Object)",
           "dev.starling.crdt.LwwRegister.update(java.lang.Object)");
 
+  /** The exception decodes the sets of programs, which no protocol reads. */
   static final ArchRule NO_SYSTEM_AUTHOR =
       noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("dev.starling.core.api.CrdtValues")
           .should()
           .accessTargetWhere(
               accessTo(
