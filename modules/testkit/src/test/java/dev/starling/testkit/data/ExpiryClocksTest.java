@@ -317,6 +317,7 @@ class ExpiryClocksTest {
               }
             });
     assertEquals(OverlayException.Reason.FULL, ((OverlayException) why.getCause()).reason());
+    assertTrue(why.getMessage().contains(ENTRIES + " entries have expired only by"), why::toString);
     swarm.advance(TTL.plusSeconds(5));
     write("a", "third-", "x".repeat(1_200));
   }

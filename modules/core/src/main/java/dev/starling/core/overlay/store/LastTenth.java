@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +34,12 @@ final class LastTenth {
 
   private final OverlayMemory memory;
   private final int maxKeys;
+  private final Supplier<String> note;
   private final Scale bytes;
   private final Scale entries;
 
-  LastTenth(OverlayMemory memory, int maxKeys) {
+  LastTenth(OverlayMemory memory, int maxKeys, Supplier<String> note) {
+    this.note = note;
     this.memory = memory;
     this.maxKeys = maxKeys;
     bytes = new Scale(true, memory.limitBytes());
@@ -173,7 +176,8 @@ final class LastTenth {
               + " is the largest, and gets no new keys in the last tenth; remove some of its"
               + (inBytes
                   ? " entries, let them expire sooner, or start the nodes with more store-memory"
-                  : " entries, or let them expire sooner"));
+                  : " entries, or let them expire sooner")
+              + note.get());
     }
   }
 }
