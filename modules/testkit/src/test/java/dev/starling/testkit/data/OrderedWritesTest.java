@@ -27,12 +27,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain writes of the key "k", which an atomic call has set to 1,000. Node a leads. */
+@Tag("slow")
 class OrderedWritesTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
   private boolean adds;

@@ -277,6 +277,23 @@ class MixUpdateBeamTest {
   }
 
   @Test
+  void aDeleteCountsAfterTheUpdateThatRunsBesideIt() {
+    elixir.eval(
+        """
+        holder = T.hold(jvm, "reset")
+        test = self()
+        spawn(fn -> send(test, {:deleted, Starling.Map.delete(jvm, "m", "reset")}) end)
+        Enum.find(1..2_000, fn _ -> Process.sleep(1); Starling.Map.fetch(jvm, "m", "reset") == :error end)
+        """);
+    assertEquals(Optional.empty(), map.get("reset"));
+
+    check("{:ok, 2}", "T.finish(holder, &(&1 + 1))");
+
+    elixir.eval("receive do: ({:deleted, result} -> result)");
+    assertEquals(Optional.empty(), map.getLatest("reset"));
+  }
+
+  @Test
   void anUpdateCannotRemoveItsKey() {
     elixir.eval(
         """
