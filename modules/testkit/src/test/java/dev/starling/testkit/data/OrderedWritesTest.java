@@ -326,6 +326,26 @@ class OrderedWritesTest {
   }
 
   @Test
+  void besideOneCutLinkAWriteIsConfirmedWithinItsUsualTimeout() {
+    swarm.cut("a", "b");
+
+    await(map("b").withAck(Ack.MAJORITY).put("k", 1), ofSeconds(8));
+
+    assertEquals(Optional.of(1), map("c").get("k"));
+  }
+
+  @Test
+  void aResetOutlastsALeaderThatFallsSilent() {
+    addSteadily("c");
+    swarm.stop("a");
+
+    assertTrue(await(map("b").remove("k"), ofSeconds(8)));
+
+    swarm.advance(ofMillis(50));
+    assertTrue(map("c").getLatest("k").orElse(0) < 1_000);
+  }
+
+  @Test
   void aNodeThatLeavesBesideASilentLeaderHandsItsWriteOver() {
     swarm.stop("a");
     map("b").put("k", 1);

@@ -148,9 +148,7 @@ public final class OrderedWrites {
     if (!check.take(now) || open.isEmpty()) {
       return;
     }
-    reachedNanos = reachesLeader() ? now.nanos() : reachedNanos;
-    boolean lacksLeader =
-        now.nanos() - reachedNanos > 3 * mandate.leaseNanos() / 2 || mandate.isHopeless();
+    boolean lacksLeader = hasLostLeader(now);
     long untilNanos = MAX_CHECK_NANOS;
     for (Run run : allRuns()) {
       for (PlainWrite write : run.writes) {
@@ -161,6 +159,17 @@ public final class OrderedWrites {
       }
     }
     check.setWithin(now, Math.max(untilNanos, MIN_CHECK_NANOS));
+  }
+
+  /** Counts from the leader's last byte, since this node notices a silence only seconds later. */
+  private boolean hasLostLeader(Now now) {
+    if (reachesLeader()) {
+      String leader = Objects.requireNonNull(mandate.commander()).node();
+      reachedNanos =
+          now.nanos() - (mandate.isSelf(leader) ? 0 : overlay.copies().silentNanos(leader));
+      return false;
+    }
+    return now.nanos() - reachedNanos > 3 * mandate.leaseNanos() / 2 || mandate.isHopeless();
   }
 
   long untilNextNanos(Now now) {
