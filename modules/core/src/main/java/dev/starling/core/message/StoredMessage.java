@@ -25,11 +25,6 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
     return Right.SEND;
   }
 
-  /** Returns this message in its shortest form. Decoding undoes that. */
-  default StoredMessage toPacked() {
-    return this;
-  }
-
   /** What a receiver has done with a message. In all cases, it starts no handler for it later. */
   enum Verdict {
     /** Its handlers have returned. */
@@ -67,22 +62,12 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
    * @param floor the sender has the verdicts of all lower positions
    * @param series the first part of the ids of all items
    */
-  record Batch(long token, long position, long floor, long series, List<Item> items, boolean packed)
+  record Batch(long token, long position, long floor, long series, List<Item> items)
       implements StoredMessage {
     public static final int MAX_ITEMS = 64;
 
     public Batch {
       items = List.copyOf(items);
-    }
-
-    /** Creates a batch that any receiver reads. */
-    public Batch(long token, long position, long floor, long series, List<Item> items) {
-      this(token, position, floor, series, items, false);
-    }
-
-    @Override
-    public Batch toPacked() {
-      return new Batch(token, position, floor, series, items, true);
     }
 
     /** Returns the size of all bodies. */
@@ -152,8 +137,7 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
       Map<Long, Verdict> verdicts,
       long ageMillis,
       long clockMillis,
-      @Nullable Blocked blocked,
-      boolean packed)
+      @Nullable Blocked blocked)
       implements StoredMessage {
     public Answer {
       verdicts =
@@ -170,25 +154,7 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
         Map<Long, Verdict> verdicts,
         long ageMillis,
         long clockMillis) {
-      this(session, token, ask, accepted, concluded, verdicts, ageMillis, clockMillis, null, false);
-    }
-
-    /** Only the usual answer has a packed form. */
-    @Override
-    public Answer toPacked() {
-      return verdicts.isEmpty() && blocked == null
-          ? new Answer(
-              session,
-              token,
-              ask,
-              accepted,
-              concluded,
-              verdicts,
-              ageMillis,
-              clockMillis,
-              null,
-              true)
-          : this;
+      this(session, token, ask, accepted, concluded, verdicts, ageMillis, clockMillis, null);
     }
 
     @Override

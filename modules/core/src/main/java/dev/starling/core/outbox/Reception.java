@@ -121,7 +121,6 @@ final class Reception {
         verdicts,
         ageMillis,
         clockMillis,
-        blocked(now),
-        false);
+        blocked(now));
   }
 }

@@ -8,7 +8,6 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
-import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.LinkWriter.Format;
 import java.util.Set;
@@ -103,9 +102,6 @@ public final class Session implements LinkPeer {
     Feature feature = message.feature();
     if (protocol < message.sinceProtocol() || (feature != null && !supports(feature))) {
       return null;
-    }
-    if (message instanceof StoredMessage stored) {
-      return stored.toPacked();
     }
     if (message instanceof OverlayMessage.Range range) {
       return range.toPacked();

@@ -15,7 +15,6 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
-import dev.starling.core.message.StoredMessage;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Subscription;
@@ -173,27 +172,6 @@ class OutboxPatternTest {
     listen(A);
     fleet.await(() -> outbox().outcome(id).orElseThrow().state() == State.DELIVERED);
     sendMany("more@*", 1);
-  }
-
-  @Test
-  void neighborsExchangePackedForms() {
-    listen(A);
-    List<StoredMessage> sent = new ArrayList<>();
-    for (String node : List.of(VAN, A)) {
-      fleet
-          .world
-          .requireProcess(node)
-          .lose((to, message) -> {
-            if (message instanceof StoredMessage stored) {
-              sent.add(stored);
-            }
-            return false;
-          });
-    }
-    send(1);
-    drain();
-    assertTrue(sent.size() >= 4);
-    assertEquals(sent.stream().map(StoredMessage::toPacked).toList(), sent);
   }
 
   @Test

@@ -477,7 +477,7 @@ class DoorTest {
     for (CommsMessage.Relayable large :
         List.of(
             new CommsMessage.CriticalAck(1, 1, 1_000, 1_000, Set.copyOf(numbers), 0, 0),
-            new StoredMessage.Answer(1, 1, 1, 1_000, 0, verdicts, 0, 0, null, false),
+            new StoredMessage.Answer(1, 1, 1, 1_000, 0, verdicts, 0, 0),
             new StoredMessage.Ask(1, 1, 1, numbers))) {
       long before = fleet.star.core(BASE).comms().relayDrops();
       flood(++round, 200, () -> large);

@@ -247,7 +247,7 @@ final class CommsCodec {
     if (message.lifetimeMillis() != CommsMessage.Relayed.FOREVER) {
       out.put("lifetime", message.lifetimeMillis());
     }
-    encodePayload(OutboxCodec.wrap(message.payload()), out);
+    encodePayload(message.payload(), out);
   }
 
   private static void encodePayload(Relayable payload, FieldWriter out) {

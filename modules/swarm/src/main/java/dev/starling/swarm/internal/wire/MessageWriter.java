@@ -22,11 +22,6 @@ public final class MessageWriter {
 
   public void write(Message message) {
     out.encoded(HEAD);
-    writeKindAndFields(message);
-  }
-
-  /** Writes the last two elements of a message's tuple. */
-  void writeKindAndFields(Message message) {
     MessageType<Message> type = MessageTypes.of(message);
     out.encoded(type.encodedKind());
     fields.write(message, type.encoder());

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.wire;
 
-import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.StoredMessage;
@@ -24,7 +23,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 
 /**
  * The format of the outbox's messages, which {@code docs/internals/protocols/outbox.md} describes.
@@ -41,7 +39,7 @@ public final class OutboxCodec {
           MessageType.of(
               StoredMessage.Batch.class,
               "outbox_batch",
-              OutboxCodec::encodeBatch,
+              PackedOutbox::write,
               OutboxCodec::batch),
           MessageType.of(
               StoredMessage.Answer.class,
@@ -63,49 +61,7 @@ public final class OutboxCodec {
         in.integer("session"), in.integer("token"), in.integer("ask"), integers("withdrawn", in));
   }
 
-  private static void encodeBatch(StoredMessage.Batch batch, FieldWriter out) {
-    if (batch.packed()) {
-      PackedOutbox.write(batch, out);
-      return;
-    }
-    out.put("token", batch.token());
-    out.put("position", batch.position());
-    out.put("floor", batch.floor());
-    out.put("series", batch.series());
-    out.put("numbers", differences(batch.items(), StoredMessage.Item::number));
-    out.put("deadlines", differences(batch.items(), StoredMessage.Item::deadlineMillis));
-    List<Long> again = new ArrayList<>();
-    List<Long> ended = new ArrayList<>();
-    List<Term> bodies = new ArrayList<>();
-    long index = 0;
-    for (StoredMessage.Item item : batch.items()) {
-      if (item.again()) {
-        again.add(index);
-      }
-      if (item.body() == null) {
-        ended.add(index);
-      } else {
-        bodies.add(ValueCodec.toExactTerm(item.body()));
-      }
-      index++;
-    }
-    putIntegers("again", again, out);
-    putIntegers("ended", ended, out);
-    out.put("bodies", new ListTerm(bodies));
-  }
-
-  /** Most of them take a byte or two, which matters beside small bodies. */
-  private static ListTerm differences(
-      List<StoredMessage.Item> items, ToLongFunction<StoredMessage.Item> field) {
-    List<Term> differences = new ArrayList<>();
-    long last = 0;
-    for (StoredMessage.Item item : items) {
-      differences.add(IntegerTerm.of(field.applyAsLong(item) - last));
-      last = field.applyAsLong(item);
-    }
-    return new ListTerm(differences);
-  }
-
+  /** Protocol 3 sends a batch with named fields through a relay. */
   private static StoredMessage.Batch batch(FieldReader in) throws FieldException {
     if (in.get(PackedOutbox.KEY) != null) {
       return PackedOutbox.batch(in);
@@ -141,7 +97,7 @@ public final class OutboxCodec {
   }
 
   private static void encodeAnswer(StoredMessage.Answer answer, FieldWriter out) {
-    if (answer.packed()) {
+    if (answer.verdicts().isEmpty() && answer.blocked() == null) {
       PackedOutbox.write(answer, out);
       return;
     }
@@ -185,8 +141,7 @@ public final class OutboxCodec {
         in.integer("clock"),
         in.get("blocked") == null
             ? null
-            : new StoredMessage.Blocked(in.integer("blocked"), in.text("reason")),
-        false);
+            : new StoredMessage.Blocked(in.integer("blocked"), in.text("reason")));
   }
 
   private static void putIntegers(String key, List<Long> integers, FieldWriter out) {
@@ -207,22 +162,7 @@ public final class OutboxCodec {
     return integers;
   }
 
-  /**
-   * Returns the payload for a relay. A message of the outbox becomes one of topics, which earlier
-   * releases forward, and ignore if it is for them.
-   */
-  static CommsMessage.Relayable wrap(CommsMessage.Relayable payload) {
-    if (!(payload instanceof StoredMessage)) {
-      return payload;
-    }
-    TermBuffer pair = new TermBuffer().tuple(2);
-    new MessageWriter(pair).writeKindAndFields(payload);
-    Value content = new Value.Bytes(pair.toArray());
-    return new CommsMessage.Topical(
-        new CommsMessage.Ordinary(Priority.HIGH, Value.tuple(TAG, content)));
-  }
-
-  /** Reverses {@link #wrap}. */
+  /** Protocol 3 gives a relay each message of the outbox within one of topics. */
   static CommsMessage.Relayable unwrap(CommsMessage.Relayable payload, FieldReader outer)
       throws FieldException {
     if (!(payload instanceof CommsMessage.Topical topical

@@ -3,29 +3,28 @@ package dev.starling.swarm.internal.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
-import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.message.StoredMessage.Answer;
 import dev.starling.core.message.StoredMessage.Ask;
 import dev.starling.core.message.StoredMessage.Batch;
 import dev.starling.core.message.StoredMessage.Item;
 import dev.starling.core.message.StoredMessage.Verdict;
-import dev.starling.core.outbox.Letter;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Term;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OutboxCodecTest {
@@ -48,32 +47,26 @@ class OutboxCodecTest {
   void theReasonOfABlockIsOneShortLine() {
     StoredMessage.Blocked blocked = new StoredMessage.Blocked(3, "a\n" + "b".repeat(999));
     assertEquals("a?" + "b".repeat(198), blocked.reason());
-    Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked, false));
+    Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked));
     assertEquals(new MessageCodec.Known(answer), receive(answer));
     assertInstanceOf(
         MessageCodec.Malformed.class,
-        receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked, false)));
+        receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked)));
   }
 
   @Test
-  void packedFormsAreShortAndHaveTheSameContent() throws Exception {
+  void packedFormsKeepTheContent() throws Exception {
     Item far = new Item(1L << 40, 7_776_000_000L, true, Value.of(7));
     for (StoredMessage message :
         List.of(
             new Batch(-9, 300, 200, Long.MIN_VALUE, List.of(far, new Item(2, 0, true, null), GO)),
             new Answer(-7, Long.MAX_VALUE, 2, 300, 200, Map.of(), 40, 1_795_358_138_000L),
             new Answer(7, 9, 2, 3, 2, Map.of(), 4_000, 0))) {
-      assertEquals(new MessageCodec.Known(message), receive(message.toPacked()));
-      MessageBytesTest.assertSameAsWithTerms(message.toPacked());
-      assertTrue(bytes(message.toPacked()).length < 0.7 * bytes(message).length);
+      assertEquals(new MessageCodec.Known(message), receive(message));
+      MessageBytesTest.assertSameAsWithTerms(message);
+      MapTerm fields = (MapTerm) MessageCodec.encode(message).get(3);
+      assertEquals(Set.of(Atom.of(PackedOutbox.KEY)), fields.entries().keySet());
     }
-    for (Message example : EXAMPLES.values()) {
-      assertEquals(new MessageCodec.Known(example), receive(((StoredMessage) example).toPacked()));
-    }
-  }
-
-  private static byte[] bytes(Message message) {
-    return TermBuffer.encode(MessageCodec.encode(message));
   }
 
   @Test
@@ -89,9 +82,6 @@ class OutboxCodecTest {
     }
     assertFalse(isValid("outbox_batch", new ListTerm(List.of())));
     assertFalse(isValid("outbox_answer", Atom.OK));
-    assertFalse(
-        receive(new Batch(9, 1, 1, 5, Collections.nCopies(65, GO), true))
-            instanceof MessageCodec.Known);
   }
 
   private static boolean isValid(String kind, Term packed) {
@@ -101,19 +91,27 @@ class OutboxCodecTest {
   }
 
   @Test
-  void aRelayGetsThemAsMessagesOfTopics() {
+  void aRelayGetsThemUnchanged() {
     for (Message example : EXAMPLES.values()) {
-      StoredMessage message = (StoredMessage) example;
-      Message relayed = relayed(message);
+      Message relayed = relayed((StoredMessage) example);
       assertEquals(new MessageCodec.Known(relayed), receive(relayed));
-      assertInstanceOf(CommsMessage.Topical.class, OutboxCodec.wrap(message));
     }
   }
 
   @Test
-  void theLargestBodyIsWithinTheLimitOfAnEarlierRelay() {
-    Item largest = new Item(1, 1, false, new Value.Bytes(new byte[Letter.MAX_BYTES]));
-    assertNull(MessageCheck.fault(OutboxCodec.wrap(new Batch(9, 1, 1, 5, List.of(largest))), 0));
+  void aBatchThatProtocol3HasWrappedForARelayIsRead() {
+    byte[] kindAndFields =
+        HexFormat.of()
+            .parseHex(
+                "6802770c6f7574626f785f626174636874000000087706626f646965736c0000"
+                    + "00016d00000002676f6a7709646561646c696e65736c00000002620000ea6062"
+                    + "ffff15a06a7705656e6465646b0001017705666c6f6f72610177076e756d6265"
+                    + "72736b000201017708706f736974696f6e610177067365726965736105770574"
+                    + "6f6b656e6109");
+    Value body = Value.tuple(Value.atom("$outbox"), new Value.Bytes(kindAndFields));
+    assertEquals(
+        new MessageCodec.Known(relayed((Batch) EXAMPLES.get("outbox_batch"))),
+        receive(relayed(new CommsMessage.Topical(new CommsMessage.Ordinary(Priority.HIGH, body)))));
   }
 
   @Test
