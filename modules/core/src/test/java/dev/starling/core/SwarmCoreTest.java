@@ -177,14 +177,14 @@ class SwarmCoreTest {
   void aPingIsAnsweredAtOnceEvenBeforeTheHello() {
     bench.connect(B, 1);
     bench.forgetCalls();
-    bench.input((core, now) -> core.sessions().handleMessage(now, B, new SessionMessage.Ping(42)));
+    bench.input((core, now) -> core.sessions().handleMessage(now, B, new SessionMessage.Ping(42, 0)));
 
     assertEquals(List.of(new SessionMessage.Pong(42)), bench.sentTo(B));
   }
 
   @Test
   void messagesWithoutAConnectionHaveNoEffect() {
-    bench.receive(B, new SessionMessage.Ping(1));
+    bench.receive(B, new SessionMessage.Ping(1, 0));
     bench.receive(B, new SessionMessage.Leave());
     bench.hello(B, 5, OptionalLong.of(2 * CoreBench.INCARNATION));
     bench.input((core, now) -> core.sessions().handleBeamAnswer(now, B, 1));

@@ -74,7 +74,7 @@ public final class Journal implements AutoCloseable {
    */
   public static OpenedJournal open(Storage storage, Options options) throws JournalException {
     List<byte[]> records = new ArrayList<>();
-    OpenedJournal opened = open(storage, options, records::add);
+    OpenedJournal opened = open(storage, options, records::add, () -> {});
     return new OpenedJournal(opened.journal(), records, opened.report());
   }
 
@@ -84,15 +84,9 @@ public final class Journal implements AutoCloseable {
    *
    * <p>If {@code reader} throws, the journal is closed and keeps all its records. If this method
    * throws, the records that were passed so far must be discarded.
-   */
-  public static OpenedJournal open(Storage storage, Options options, Consumer<byte[]> reader)
-      throws JournalException {
-    return open(storage, options, reader, () -> {});
-  }
-
-  /**
-   * Same as {@link #open(Storage, Options, Consumer)}, and runs {@code check} after the last
-   * record. If that throws, the journal is closed without beginning a new generation.
+   *
+   * @param check runs after the last record. If it throws, the journal is closed without beginning
+   *     a new generation
    */
   public static OpenedJournal open(
       Storage storage, Options options, Consumer<byte[]> reader, Runnable check)

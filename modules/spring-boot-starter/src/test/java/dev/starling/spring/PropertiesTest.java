@@ -395,7 +395,7 @@ class PropertiesTest {
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("swarm", issue(authority));
     BundleKeys keys = new BundleKeys(bundles, "swarm", new StandardEnvironment());
     NodeCertificates identity =
-        new NodeCertificates(NodeName.parse("a@127.0.0.1"), keys::own, keys);
+        new NodeCertificates(NodeName.parse("a@127.0.0.1"), keys::own, keys, false);
 
     bundles.updateBundle("swarm", issue(authority));
     X509Certificate renewed = PemFiles.certificates(authority.certificate("127.0.0.1")).get(0);

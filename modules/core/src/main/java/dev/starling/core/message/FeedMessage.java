@@ -231,11 +231,6 @@ public sealed interface FeedMessage extends Message {
    */
   record Writes(long series, LongList numbers, List<Item> items, boolean awaited, LongList sure)
       implements Up {
-    /** Creates a batch without sure removals. */
-    public Writes(long series, LongList numbers, List<Item> items, boolean awaited) {
-      this(series, numbers, items, awaited, LongList.EMPTY);
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.range("the length of sure", sure.size(), 0, items.size());

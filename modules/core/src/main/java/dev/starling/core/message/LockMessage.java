@@ -296,11 +296,6 @@ public sealed interface LockMessage extends Message {
 
   /** A new commander asks for the receiver's table, if that is later than its own. */
   record Fetch(long term, long ownTerm, long ownVersion) implements LockMessage {
-    /** Asks for any table. */
-    public Fetch(long term) {
-      this(term, 0, 0);
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.term("term", term);

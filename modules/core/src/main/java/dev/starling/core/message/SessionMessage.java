@@ -52,15 +52,9 @@ public sealed interface SessionMessage extends Message {
       this(ProtocolNumber.CURRENT, incarnation, seen, release, features, swarm, labels, leaf);
     }
 
-    /** Creates a hello without labels. */
-    public Hello(
-        long incarnation, OptionalLong seen, String release, List<String> features, String swarm) {
-      this(incarnation, seen, release, features, swarm, null, null);
-    }
-
     /** Creates the hello of a node whose swarm has no name. */
     public Hello(long incarnation, OptionalLong seen, String release, List<String> features) {
-      this(incarnation, seen, release, features, "");
+      this(incarnation, seen, release, features, "", null, null);
     }
 
     @Override
@@ -89,10 +83,6 @@ public sealed interface SessionMessage extends Message {
    *     told
    */
   record Ping(long sequence, long rttMicros) implements SessionMessage {
-    public Ping(long sequence) {
-      this(sequence, 0);
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.count("seq", sequence);

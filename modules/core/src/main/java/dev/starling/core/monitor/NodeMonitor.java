@@ -87,7 +87,6 @@ public final class NodeMonitor implements PeerListener, Timed {
   private final IndirectHealth indirect;
   private long relayedDownAfterNanos;
   private long lastSequence;
-  private long refusedMembers;
 
   /**
    * Creates a monitor without members.
@@ -191,7 +190,6 @@ public final class NodeMonitor implements PeerListener, Timed {
    */
   boolean add(Now now, MonitoredNode member, boolean isLeaf) {
     if (!places.hasRoom(member.node, isLeaf) && !forgetOldest(now, isLeaf)) {
-      refusedMembers++;
       return false;
     }
     MonitoredNode known = members.get(member.node);
@@ -485,11 +483,6 @@ public final class NodeMonitor implements PeerListener, Timed {
     if (member != null && probes.handleRequest(now, asker, member)) {
       ping(now, member);
     }
-  }
-
-  /** Returns how many nodes were not accepted because the list was full. */
-  public long refusedMembers() {
-    return refusedMembers;
   }
 
   /** For tests: returns whether the schedule misses no deadline of any member. */

@@ -9,7 +9,7 @@ public final class UsesLaterPackages {
     return ping.sequence();
   }
 
-  long monitor(NodeMonitor monitor) {
-    return monitor.refusedMembers();
+  Object monitor(NodeMonitor monitor) {
+    return monitor.members();
   }
 }

@@ -12,7 +12,6 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.overlay.Copies;
-import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.Surroundings;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.FakePeers;
@@ -63,7 +62,7 @@ public final class LockBench implements ProtocolEffects {
         new LockManager(
             "m",
             kept,
-            Durability.none(),
+            Surroundings.noDisk(),
             now -> election().mandate(),
             copies(),
             () -> false,
@@ -104,7 +103,7 @@ public final class LockBench implements ProtocolEffects {
   void greet(String node) {
     Set<Feature> features = Set.of(Feature.LOCKS);
     SessionMessage.Hello hello =
-        new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "");
+        new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "", null, null);
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
     locks.handleGreeted(
         now(), new Greeting(peer, hello, Set.of(Right.WRITE), false, features, true));

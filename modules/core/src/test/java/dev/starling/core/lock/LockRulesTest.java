@@ -203,7 +203,7 @@ class LockRulesTest {
   @Test
   void theVotersGetEachChangeInOrderAndTheWholeTableIfTheyAreStuck() {
     assertEquals(
-        List.of(new LockMessage.Fetch(bench.term)), bench.take("b", LockMessage.Fetch.class));
+        List.of(new LockMessage.Fetch(bench.term, 0, 0)), bench.take("b", LockMessage.Fetch.class));
     grantToX();
     assertEquals(List.of("2 whole"), stores("a"));
     assertEquals(List.of("2 whole"), stores("b"));

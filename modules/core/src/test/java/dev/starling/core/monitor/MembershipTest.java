@@ -219,7 +219,6 @@ class MembershipTest {
 
     assertFalse(full.connect(B, 1));
     assertEquals(3, full.monitor.members().snapshot(full.now()).size());
-    assertEquals(1, full.monitor.refusedMembers());
     assertEquals(List.of(), full.events);
     assertTrue(full.connect("d@h", 2), "a restarted member needs no further place");
   }

@@ -7,6 +7,7 @@ import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Message;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.port.StateJournal;
 import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
@@ -14,9 +15,13 @@ import java.util.random.RandomGenerator;
 
 /** Stands for the node around an overlay. By itself, it has no members and ignores all output. */
 public class Surroundings implements OverlayOutput, OverlayMembers, Majority {
+  public static Durability noDisk() {
+    return new Durability(null, () -> StateJournal.Image.EMPTY, false);
+  }
+
   /** Creates an empty replica that stores nothing. */
   public TacticalOverlay overlay(OverlayConfig config, Replica self, RandomGenerator random) {
-    return overlay(config, self, CausalStore.empty(), Durability.none(), random);
+    return overlay(config, self, CausalStore.empty(), noDisk(), random);
   }
 
   public TacticalOverlay overlay(

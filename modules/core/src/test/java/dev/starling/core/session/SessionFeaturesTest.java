@@ -19,13 +19,13 @@ class SessionFeaturesTest {
   void aPeerGetsOnlyMessagesOfFeaturesThatItHasAnnounced() {
     Session session =
         new Session(new ConnectedPeer("b@127.0.0.1", 1, true, true, 0), Rights.NONE, 0, 0);
-    Message fetch = new LockMessage.Fetch(1);
+    Message fetch = new LockMessage.Fetch(1, 0, 0);
     assertNotNull(session.readable(fetch), "its hello has not arrived");
 
     session.protocol = ProtocolNumber.CURRENT;
     session.features = Feature.named(List.of("overlay", "later"));
     assertNull(session.readable(fetch));
     assertNotNull(session.readable(new OverlayMessage.Offer()));
-    assertNotNull(session.readable(new SessionMessage.Ping(1)));
+    assertNotNull(session.readable(new SessionMessage.Ping(1, 0)));
   }
 }

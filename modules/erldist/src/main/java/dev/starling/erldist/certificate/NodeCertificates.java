@@ -81,19 +81,8 @@ public final class NodeCertificates implements TlsIdentity {
    * Takes the identity of the node {@code self} from key stores. Each {@link #refresh} calls the
    * suppliers again.
    *
+   * @param atAnyDate as in {@link #NodeCertificates(NodeName, Path, Path, Path, boolean)}
    * @throws IOException if a supplier throws, or if other nodes would refuse the certificate
-   */
-  public NodeCertificates(
-      NodeName self,
-      Supplier<KeyStore.PrivateKeyEntry> own,
-      Supplier<List<X509Certificate>> authorities)
-      throws IOException {
-    this(self, own, authorities, false);
-  }
-
-  /**
-   * Same, with {@code atAnyDate} as in {@link #NodeCertificates(NodeName, Path, Path, Path,
-   * boolean)}.
    */
   public NodeCertificates(
       NodeName self,

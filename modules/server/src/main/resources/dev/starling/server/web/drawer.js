@@ -55,5 +55,3 @@ export function freeCorner() {
   const { hidden, offsetLeft, offsetTop } = byId("drawer");
   return { x: hidden || offsetLeft === 0 ? Infinity : offsetLeft, y: hidden || offsetLeft > 0 ? Infinity : offsetTop };
 }
-
-export const isOpen = () => !byId("drawer").hidden;

@@ -40,7 +40,6 @@ final class SwarmViews {
   final Comms comms;
   final Locks locks;
   final ShardGroups shards;
-  final Labels labels;
   final Topics topics;
 
   SwarmViews(
@@ -56,7 +55,6 @@ final class SwarmViews {
     this.loop = loop;
     this.events = events;
     this.calls = calls;
-    this.labels = labels;
     this.topics = topics;
     this.monitor =
         new MonitorView(

@@ -76,7 +76,7 @@ public final class SyncedKeys {
     copy.restore(disk.syncedFiles());
     List<byte[]> records = new ArrayList<>();
     try {
-      Journal.open(copy, Options.DEFAULT, records::add).journal().close();
+      Journal.open(copy, Options.DEFAULT, records::add, () -> {}).journal().close();
     } catch (JournalException e) {
       throw new AssertionError(e);
     }

@@ -41,7 +41,7 @@ class ExpiryTest {
 
   private TacticalOverlay start(
       String node, long incarnation, CausalStore<OverlayKey, Value.Dictionary> kept) {
-    return start(node, incarnation, kept, Durability.none());
+    return start(node, incarnation, kept, Surroundings.noDisk());
   }
 
   private TacticalOverlay start(

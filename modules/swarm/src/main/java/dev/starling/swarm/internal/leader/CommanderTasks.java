@@ -103,12 +103,10 @@ public final class CommanderTasks {
     this.failures = new LogLimiter(LOG, nanoClock);
   }
 
-  /** Adds a task, which starts as soon as this node commands. */
-  Subscription add(CommanderTask task) {
-    return add(null, task);
-  }
-
-  /** The same for a job with a name, which a deputy runs if the commander lacks it. */
+  /**
+   * Adds a task, which starts as soon as this node commands. A deputy runs a job with a name if the
+   * commander lacks it.
+   */
   Subscription add(@Nullable String job, CommanderTask task) {
     Registration registration = new Registration(job, task);
     registrations.add(registration);

@@ -112,27 +112,6 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   record Run(
       Waiting waiting, MessageHandlers handlers, long atNanos, StartBacklog.@Nullable Entry kept) {}
 
-  /** Creates an inbox outside of a node, which has no timer and reports no problems. */
-  MessageInbox(
-      Executor executor,
-      long maxBytes,
-      Outcomes outcomes,
-      Duration maxWait,
-      LongSupplier nanoClock) {
-    this(
-        executor,
-        maxBytes,
-        outcomes,
-        maxWait,
-        nanoClock,
-        new Host(
-            "",
-            (delay, task) -> {},
-            new InboxProblems(input -> {}),
-            false,
-            InboxClient.inMemory()));
-  }
-
   /**
    * Creates an empty inbox.
    *

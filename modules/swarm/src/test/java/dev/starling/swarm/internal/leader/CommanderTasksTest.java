@@ -69,7 +69,7 @@ class CommanderTasksTest {
 
   @Test
   void startsWithEachTermAndClosesInReverseOrder() {
-    Subscription subscription = tasks.add(this::startServices);
+    Subscription subscription = tasks.add(null, this::startServices);
     tasks.update();
     assertEquals(List.of(), log);
 
@@ -101,7 +101,7 @@ class CommanderTasksTest {
   @Test
   void aTermLastsAsLongAsTheVotesOfAQuorum() {
     List<CommanderTerm> terms = new ArrayList<>();
-    tasks.add(terms::add);
+    tasks.add(null, terms::add);
     command(5, Quorum.majorityOf(5), nowNanos + 1, nowNanos + 4 * SECOND, nowNanos + 3 * SECOND);
     CommanderTerm term = terms.get(0);
     assertEquals(Duration.ofSeconds(3), term.remaining());
@@ -120,7 +120,7 @@ class CommanderTasksTest {
 
   @Test
   void aTaskThatHasSeenItsTermEndDoesNotStartAgainWithThatToken() {
-    tasks.add(term -> log.add("run " + term.token().term()));
+    tasks.add(null, term -> log.add("run " + term.token().term()));
     command(5, Quorum.majorityOf(3), nowNanos + SECOND);
     advance(SECOND);
 
@@ -134,7 +134,7 @@ class CommanderTasksTest {
 
   @Test
   void aTaskThatFailsStartsAgainAfterAPause() {
-    tasks.add(term -> {
+    tasks.add(null, term -> {
       term.closeAtEnd(() -> log.add("close"));
       log.add("run " + term.token().term());
       throw new IllegalStateException("no connection");
@@ -180,7 +180,7 @@ class CommanderTasksTest {
             },
             Runnable::run,
             () -> steps.add("changed"));
-    threaded.add(task);
+    threaded.add(null, task);
     assertEquals("changed", next(steps));
     command(5, Quorum.ONE);
     threaded.update();

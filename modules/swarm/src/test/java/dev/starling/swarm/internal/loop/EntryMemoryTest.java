@@ -6,27 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKind;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.config.OverlayConfig;
-import dev.starling.core.message.Message;
-import dev.starling.core.overlay.Durability;
-import dev.starling.core.overlay.Majority;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
-import dev.starling.core.overlay.peer.OverlayMembers;
-import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.port.Now;
-import dev.starling.core.time.SwarmTime;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
-import dev.starling.crdt.CausalStore;
-import dev.starling.crdt.Replica;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.lang.ref.Reference;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -129,7 +119,7 @@ class EntryMemoryTest {
       IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value, Use use) {
     int rounds = use == Use.WRITTEN_TWICE ? 2 : 1;
     SharedIndex index = new SharedIndex();
-    TacticalOverlay overlay = start(index);
+    TacticalOverlay overlay = LoneCore.core(OverlayConfig.DEFAULT.withRecords(1, 1), index::apply).overlay();
     index.load(overlay);
     for (int i = 0; i < rounds * ENTRIES; i++) {
       OverlayKey place = key.apply(i % ENTRIES);
@@ -154,32 +144,6 @@ class EntryMemoryTest {
     overlay = null;
     double measured = (double) (with - usedBytes()) / ENTRIES;
     return new Size(measured, estimated);
-  }
-
-  private static TacticalOverlay start(SharedIndex index) {
-    OverlayOutput output =
-        new OverlayOutput() {
-          @Override
-          public void wake(String to, boolean bulk) {}
-
-          @Override
-          public void send(String to, Message message) {}
-
-          @Override
-          public void emit(SwarmEvent event) {
-            index.apply(event);
-          }
-        };
-    return new TacticalOverlay(
-        OverlayConfig.DEFAULT.withRecords(1, 1),
-        Replica.of("a@h", 1),
-        CausalStore.empty(),
-        Durability.none(),
-        new Random(1),
-        new SwarmTime(false),
-        output,
-        new OverlayMembers() {},
-        new Majority() {});
   }
 
   /** Waits until garbage collections free no more memory, since earlier tests may release some. */

@@ -22,22 +22,26 @@ public final class LoneCore {
 
   public static CoreLoop on(
       EventExecutor executor, Rights rights, @Nullable StateJournal journal, EventSink listeners) {
-    return new CoreLoop("a@h", executor, sink -> core(rights, journal, sink), listeners);
+    return new CoreLoop("a@h", executor, sink -> core(rights, journal, OverlayConfig.DEFAULT, sink), listeners);
   }
 
   /** Returns a core without a loop or a disk. */
   public static SwarmCore core() {
-    return core(Rights.ALL, null, event -> {});
+    return core(OverlayConfig.DEFAULT, event -> {});
   }
 
-  private static SwarmCore core(Rights rights, @Nullable StateJournal journal, EventSink sink) {
+  static SwarmCore core(OverlayConfig overlay, EventSink sink) {
+    return core(Rights.ALL, null, overlay, sink);
+  }
+
+  private static SwarmCore core(Rights rights, @Nullable StateJournal journal, OverlayConfig overlay, EventSink sink) {
     CoreConfig config =
         new CoreConfig(
             "a@h",
             1,
             "1",
             HealthConfig.DEFAULT,
-            OverlayConfig.DEFAULT,
+            overlay,
             CommsConfig.DEFAULT,
             TopologyConfig.DEFAULT,
             ViewConfig.DEFAULT,

@@ -34,7 +34,7 @@ class StoredTurnsTest {
           public void expired(List<Long> numbers) {}
         };
     MessageInbox inbox =
-        new MessageInbox(tasks::add, 1 << 20, outcomes, Duration.ofDays(1), () -> 0);
+        new MessageInbox(tasks::add, 1 << 20, outcomes, Duration.ofDays(1), () -> 0, NoHost.create());
     Handlers stored = inbox.takeStored(() -> 0, Runnable::run, (message, verdict) -> {});
     List<Long> handled = new ArrayList<>();
     HeldMessages held = byClient ? inbox.hold(stalled -> {}) : null;

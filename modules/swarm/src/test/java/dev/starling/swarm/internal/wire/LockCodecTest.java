@@ -40,7 +40,7 @@ class LockCodecTest {
             "lock_renewed",
             new LockMessage.Renewed(9, new Stamps(10, 20), LongList.wrap(5), LongList.EMPTY),
             "lock_fetch",
-            new LockMessage.Fetch(7),
+            new LockMessage.Fetch(7, 0, 0),
             "lock_copy",
             new LockMessage.Copy(7, LockChanges.NONE),
             "lock_store",

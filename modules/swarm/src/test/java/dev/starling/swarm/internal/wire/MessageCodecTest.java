@@ -41,7 +41,7 @@ class MessageCodecTest {
           new SessionMessage.Hello(
               1795358138000000L, OptionalLong.of(1795358000000000L), "0.1.0", List.of()),
           "ping",
-          new SessionMessage.Ping(42),
+          new SessionMessage.Ping(42, 0),
           "pong",
           new SessionMessage.Pong(42),
           "probe",
@@ -90,7 +90,7 @@ class MessageCodecTest {
     MapTerm fields =
         map(Map.of("seq", IntegerTerm.of(7), "color", Atom.of("red"), "deep", MapTerm.EMPTY));
     assertEquals(
-        new MessageCodec.Known(new SessionMessage.Ping(7)),
+        new MessageCodec.Known(new SessionMessage.Ping(7, 0)),
         MessageCodec.decode(envelope(1, "ping", fields)));
   }
 
