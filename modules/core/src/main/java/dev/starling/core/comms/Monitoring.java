@@ -7,18 +7,16 @@ import dev.starling.core.port.Now;
 /** What messages and relays may ask of the monitor and the connector. */
 public interface Monitoring {
   /** The quality of a link has kept a message from being sent, and may be outdated. */
-  default void measureAgain(String node) {}
+  void measureAgain(String node);
 
   /** Returns whether this node has found many nodes that it has not tried to connect yet. */
-  default boolean isJoiningLargeSwarm() {
-    return false;
-  }
+  boolean isJoiningLargeSwarm();
 
   /** A relay has a link to a node that is not connected to this one. */
-  default void reachableVia(Now now, Route route) {}
+  void reachableVia(Now now, Route route);
 
   /** A route has turned out to rest on outdated lists of links, see {@link LostNeighbors}. */
-  default void routeWithdrawn(Now now, Route last) {}
+  void routeWithdrawn(Now now, Route last);
 
   /** Returns the monitoring of a whole node. */
   static Monitoring of(NodeMonitor monitor, Connector connector) {

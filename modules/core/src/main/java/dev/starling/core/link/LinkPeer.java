@@ -14,7 +14,5 @@ public interface LinkPeer {
   @Nullable Message readable(Message message);
 
   /** Returns whether either end is a leaf. */
-  default boolean isLeafLink() {
-    return false;
-  }
+  boolean isLeafLink();
 }

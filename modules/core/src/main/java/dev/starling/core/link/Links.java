@@ -19,30 +19,22 @@ public interface Links {
   void pull(Now now, String node);
 
   /** A message with a lifetime waits, so the lane asks for {@link Passing} until it is empty. */
-  default void letPass(String node, Lane lane) {}
+  void letPass(String node, Lane lane);
 
   /** Returns the time on the clock of marks. */
-  default long clockMillis(Now now) {
-    return 0;
-  }
+  long clockMillis(Now now);
 
   /**
    * A message has arrived that left at this {@linkplain #clockMillis time of the neighbor}. Returns
    * by how many milliseconds an outage has made it late.
    */
-  default long handleDated(Now now, String node, long atMillis) {
-    return 0;
-  }
+  long handleDated(Now now, String node, long atMillis);
 
   /** Returns how long a message may wait for the other links of this node on a narrow channel. */
-  default long sharingMillis(String node, long bytes) {
-    return 0;
-  }
+  long sharingMillis(String node, long bytes);
 
   /** Same as {@link #sharingMillis}, plus the time for the bytes of a message that leaves now. */
-  default long sendingMillis(String node, long bytes) {
-    return 0;
-  }
+  long sendingMillis(String node, long bytes);
 
   /** Sends a small message with the next one that leaves anyway, such as a ping. */
   void sendLater(String node, Message message);
@@ -60,18 +52,14 @@ public interface Links {
    * Returns the round trip to announce. On a crowded channel that is the shortest one, or each
    * queue would change the lists of links, which cause the next queue.
    */
-  default long steadyNanos(String node, long pingNanos) {
-    return pingNanos;
-  }
+  long steadyNanos(String node, long pingNanos);
 
   /** Sends a digest of links now that would wait for the next ping on a crowded channel. */
-  default void hurryDigest(String node) {}
+  void hurryDigest(String node);
 
   /** Returns whether a link shares a crowded channel. */
-  default boolean isCrowded(String node) {
-    return false;
-  }
+  boolean isCrowded(String node);
 
   /** See {@link dev.starling.core.port.Transport#checkListener}. */
-  default void checkListener(String node, long check) {}
+  void checkListener(String node, long check);
 }

@@ -65,7 +65,7 @@ public interface OutboxStore {
    * Says that the receiver of the next {@link #add} is ready, so that its sync can also note that
    * the message may leave.
    */
-  default void expectDeparture() {}
+  void expectDeparture();
 
   /**
    * Notes that messages may leave, and then reads their bodies. Damaged ones are missing.
@@ -88,12 +88,8 @@ public interface OutboxStore {
   void sync(Stored done);
 
   /** Returns whether requests wait for an attempt, or for its end. */
-  default boolean isBusy() {
-    return false;
-  }
+  boolean isBusy();
 
   /** Returns how many attempts have ended, with or without success. */
-  default long attempts() {
-    return 0;
-  }
+  long attempts();
 }

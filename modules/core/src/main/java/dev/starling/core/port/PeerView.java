@@ -37,14 +37,10 @@ public interface PeerView {
   long silentNanos(String node);
 
   /** Same as {@link #silentNanos}, less the time that the slow {@link Pace} of a link explains. */
-  default long overdueNanos(String node) {
-    return silentNanos(node);
-  }
+  long overdueNanos(String node);
 
   /** See {@link Transport#wasAtItsAddress}. */
-  default boolean wasAtItsAddress(String node) {
-    return true;
-  }
+  boolean wasAtItsAddress(String node);
 
   /** Returns whether a connected node has not become a member yet. */
   boolean isAnyoneJoining();
@@ -62,34 +58,22 @@ public interface PeerView {
   @Nullable String twinRefusal();
 
   /** Returns the steps in which this node visits its leaves. */
-  default Slices slices() {
-    return Slices.DEFAULT;
-  }
+  Slices slices();
 
   /** Returns whether the rights of this node restrict any name. */
-  default boolean hasRestricted() {
-    return false;
-  }
+  boolean hasRestricted();
 
   /** Returns what the rights of this node grant another one; null unless they restrict it. */
-  default @Nullable Grants grantsOf(String node) {
-    return null;
-  }
+  @Nullable Grants grantsOf(String node);
 
   /** Returns whether the rights of this node have a line {@code NAME refuse}. */
-  default boolean suspendsAny() {
-    return false;
-  }
+  boolean suspendsAny();
 
   /** Returns whether such a line keeps a node out, which then is not reached through others. */
-  default boolean isSuspended(String node) {
-    return false;
-  }
+  boolean isSuspended(String node);
 
   /** Returns what a base has last granted this node; null unless it is a restricted leaf. */
-  default @Nullable Grants ownGrants() {
-    return null;
-  }
+  @Nullable Grants ownGrants();
 
   /** Returns whether a node is neither a leaf nor restricted, so that restricted leaves see it. */
   default boolean isOrdinary(String node) {
@@ -97,9 +81,7 @@ public interface PeerView {
   }
 
   /** Returns whether the program of this node may send messages to a node. */
-  default boolean maySendTo(String node) {
-    return ownRights().contains(Right.SEND);
-  }
+  boolean maySendTo(String node);
 
   /**
    * Returns whether a node that may be behind a relay takes part in messages and topics. To and
@@ -110,24 +92,16 @@ public interface PeerView {
   }
 
   /** Returns whether the last node that has answered this one was full, or has suspended it. */
-  default boolean isToldToWait() {
-    return false;
-  }
+  boolean isToldToWait();
 
   /** Returns whether this node is a leaf. */
-  default boolean isLeaf() {
-    return false;
-  }
+  boolean isLeaf();
 
   /** Returns whether a node is known to be a leaf, connected or not. */
-  default boolean isLeaf(String node) {
-    return false;
-  }
+  boolean isLeaf(String node);
 
   /** See {@link RightsAccess#mayBeBaseOf}. */
-  default boolean mayBeBase(String node) {
-    return true;
-  }
+  boolean mayBeBase(String node);
 
   /** Returns whether this node seeks connections to all members, and not only to its bases. */
   default boolean joinsMesh() {
@@ -153,7 +127,5 @@ public interface PeerView {
    * Returns the intervals of the link to a node: those of this node if it is a leaf, and otherwise
    * those that a connected leaf has announced, capped. Null if neither is a leaf.
    */
-  default @Nullable LeafPace leafPace(String node) {
-    return null;
-  }
+  @Nullable LeafPace leafPace(String node);
 }

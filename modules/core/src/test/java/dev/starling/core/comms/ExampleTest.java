@@ -59,7 +59,7 @@ class ExampleTest {
             new UnlimitedLinks(() -> now, ofDrone::send),
             new FakePeers(),
             new FakeMembers(),
-            new Monitoring() {},
+            new NoMonitoring() {},
             new Problems(),
             ofDrone);
     CommsManager tower =
@@ -70,7 +70,7 @@ class ExampleTest {
             new UnlimitedLinks(() -> now, ofTower::send),
             new FakePeers(),
             new FakeMembers(),
-            new Monitoring() {},
+            new NoMonitoring() {},
             new Problems(),
             ofTower);
     drone.handleConnected(now, "tower", PeerKind.STARLING, 2, 2);

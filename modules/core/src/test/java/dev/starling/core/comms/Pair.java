@@ -30,7 +30,7 @@ final class Pair {
   record Sent(String to, Message message) {}
 
   /** One manager and its recorded effects. */
-  final class Node extends FakeMembers implements Monitoring, ProtocolEffects {
+  final class Node extends FakeMembers implements NoMonitoring, ProtocolEffects {
     final String name;
     final long incarnation;
     final CommsManager comms;

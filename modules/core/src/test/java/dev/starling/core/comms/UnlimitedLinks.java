@@ -65,4 +65,43 @@ final class UnlimitedLinks implements Links {
   public boolean isIdle(String node) {
     return true;
   }
+
+  @Override
+  public void letPass(String node, Lane lane) {}
+
+  @Override
+  public long clockMillis(Now now) {
+    return 0;
+  }
+
+  @Override
+  public long handleDated(Now now, String node, long atMillis) {
+    return 0;
+  }
+
+  @Override
+  public long sharingMillis(String node, long bytes) {
+    return 0;
+  }
+
+  @Override
+  public long sendingMillis(String node, long bytes) {
+    return 0;
+  }
+
+  @Override
+  public long steadyNanos(String node, long pingNanos) {
+    return pingNanos;
+  }
+
+  @Override
+  public void hurryDigest(String node) {}
+
+  @Override
+  public boolean isCrowded(String node) {
+    return false;
+  }
+
+  @Override
+  public void checkListener(String node, long check) {}
 }

@@ -83,4 +83,17 @@ public final class MemoryStore implements OutboxStore {
   public void sync(Stored done) {
     callbacks.add(() -> done.handle(null));
   }
+
+  @Override
+  public void expectDeparture() {}
+
+  @Override
+  public boolean isBusy() {
+    return false;
+  }
+
+  @Override
+  public long attempts() {
+    return 0;
+  }
 }

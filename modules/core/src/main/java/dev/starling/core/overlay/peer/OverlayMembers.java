@@ -8,99 +8,65 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the overlay may read about the members, including this node. The defaults suit a test. */
+/** What the overlay may read about the members, including this node. */
 public interface OverlayMembers {
   /**
    * Returns whether all Starling nodes in the list of members are connected and support shared
    * state. No incarnation is retired otherwise.
    */
-  default boolean areMembersComplete(Now now) {
-    return false;
-  }
+  boolean areMembersComplete(Now now);
 
   /** Returns the listed members that may have shared state, and are not connected. */
-  default List<String> absentMembers(Now now) {
-    return List.of();
-  }
+  List<String> absentMembers(Now now);
 
   /** Returns whether a Starling member is down. */
-  default boolean isMemberDown(Now now) {
-    return false;
-  }
+  boolean isMemberDown(Now now);
 
   /** Returns whether another node is in the list of members, even if it is down. */
-  default boolean isListed(String node) {
-    return false;
-  }
+  boolean isListed(String node);
 
   /** Returns whether a member is connected and answers. */
-  default boolean isReachable(String node) {
-    return true;
-  }
+  boolean isReachable(String node);
 
   /**
    * Returns the time since a byte has last arrived from a connected member, less what the slow pace
    * of its link explains.
    */
-  default long silentNanos(String node) {
-    return 0;
-  }
+  long silentNanos(String node);
 
   /** Returns the incarnation of a connected node; empty if it is not connected. */
-  default OptionalLong incarnationOf(String node) {
-    return OptionalLong.empty();
-  }
+  OptionalLong incarnationOf(String node);
 
   /** Returns whether a connected member has announced a feature. */
-  default boolean supports(String node, Feature feature) {
-    return false;
-  }
+  boolean supports(String node, Feature feature);
 
   /**
    * Returns whether a connected member may change the shared state. This node only sends changes to
    * others, and ignores which ones they have made.
    */
-  default boolean mayWrite(String node) {
-    return true;
-  }
+  boolean mayWrite(String node);
 
   /** Returns whether a connected member answers, may write, and is no leaf. */
-  default boolean mayInherit(String node) {
-    return false;
-  }
+  boolean mayInherit(String node);
 
   /** Returns whether this node has the right to write. */
-  default boolean mayWriteItself() {
-    return true;
-  }
+  boolean mayWriteItself();
 
   /** Returns why writes of users would reach no other node; null if they are accepted. */
-  default @Nullable String writeRefusal() {
-    return null;
-  }
+  @Nullable String writeRefusal();
 
   /** Returns how much the answer of this node to a survey proves. */
-  default Completeness completeness(Now now) {
-    return Completeness.PARTIAL;
-  }
+  Completeness completeness(Now now);
 
   /** Returns whether this node is a leaf. */
-  default boolean isLeaf() {
-    return false;
-  }
+  boolean isLeaf();
 
   /** Returns whether a member is a leaf. */
-  default boolean isLeaf(String node) {
-    return false;
-  }
+  boolean isLeaf(String node);
 
   /** Returns the intervals of the link to a connected member; null if neither end is a leaf. */
-  default @Nullable LeafPace leafPace(String node) {
-    return null;
-  }
+  @Nullable LeafPace leafPace(String node);
 
   /** Same as {@link #silentNanos}, but includes the agreed pause between the pings of a leaf. */
-  default long unheardNanos(String node) {
-    return silentNanos(node);
-  }
+  long unheardNanos(String node);
 }

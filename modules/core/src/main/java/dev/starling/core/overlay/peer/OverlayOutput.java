@@ -15,28 +15,20 @@ public interface OverlayOutput extends ProtocolEffects {
   void wake(String node, boolean bulk);
 
   /** Sends a small message that may wait for other traffic to that member. */
-  default void sendLater(String node, Message message) {
-    send(node, message);
-  }
+  void sendLater(String node, Message message);
 
   /** Returns whether the link to a member shares a crowded channel. */
-  default boolean isCrowded(String node) {
-    return false;
-  }
+  boolean isCrowded(String node);
 
   /** Returns whether the overlay is told of pings, with which its regular states can travel. */
-  default boolean pings() {
-    return false;
-  }
+  boolean pings();
 
   /** Returns the round trip to a connected member without queues; 0 if it is not known. */
-  default long roundTripNanos(String node) {
-    return 0;
-  }
+  long roundTripNanos(String node);
 
   /**
    * Another member knows a higher incarnation of this node than its own. The implementation calls
    * {@code TacticalOverlay.handleIncarnationChanged} before it returns, or ignores the report.
    */
-  default void higherIncarnationSeen(Now now, long incarnation) {}
+  void higherIncarnationSeen(Now now, long incarnation);
 }

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.Ack;
 import dev.starling.core.overlay.Durability;
-import dev.starling.core.overlay.peer.OverlayOutput;
+import dev.starling.core.overlay.Surroundings;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Both ends of an acknowledgement with {@code durableAcks}: when it is sent, and what it proves.
  */
-class DurableAnswersTest implements OverlayOutput, StateJournal {
+class DurableAnswersTest extends Surroundings implements StateJournal {
   private static final Now NOW = new Now(0, 0);
   private static final Replica WRITER = Replica.of("a", 1);
   private static final Replica OTHER = Replica.of("c", 1);
@@ -41,15 +40,9 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
   private long journaled;
 
   @Override
-  public void wake(String node, boolean bulk) {}
-
-  @Override
   public void send(String node, Message message) {
     answers.add(message);
   }
-
-  @Override
-  public void emit(SwarmEvent event) {}
 
   @Override
   public void add(long number, Entry entry) {
