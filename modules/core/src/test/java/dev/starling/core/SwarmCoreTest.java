@@ -177,7 +177,8 @@ class SwarmCoreTest {
   void aPingIsAnsweredAtOnceEvenBeforeTheHello() {
     bench.connect(B, 1);
     bench.forgetCalls();
-    bench.input((core, now) -> core.sessions().handleMessage(now, B, new SessionMessage.Ping(42, 0)));
+    bench.input(
+        (core, now) -> core.sessions().handleMessage(now, B, new SessionMessage.Ping(42, 0)));
 
     assertEquals(List.of(new SessionMessage.Pong(42)), bench.sentTo(B));
   }

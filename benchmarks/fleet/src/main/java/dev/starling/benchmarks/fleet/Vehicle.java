@@ -175,7 +175,8 @@ final class Vehicle implements Device {
       long[] numbers = new long[unsent.size()];
       Arrays.setAll(numbers, i -> ++writes);
       unconfirmed =
-          new FeedMessage.Writes(1, LongList.wrap(numbers), List.copyOf(unsent.values()), false, LongList.EMPTY);
+          new FeedMessage.Writes(
+              1, LongList.wrap(numbers), List.copyOf(unsent.values()), false, LongList.EMPTY);
       connection.send(unconfirmed);
     }
   }

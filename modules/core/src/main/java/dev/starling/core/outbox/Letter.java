@@ -13,6 +13,8 @@ public record Letter(
     long acceptedAtMillis,
     long lifetimeMillis,
     long deadlineMillis) {
-  /** Leaves room for a batch around it in an ordinary message, which protocol 3 gives to a relay. */
+  /**
+   * Leaves room for a batch around it in an ordinary message, which protocol 3 gives to a relay.
+   */
   public static final int MAX_BYTES = 1_000_000;
 }

@@ -9,7 +9,6 @@ import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reports messages that have expired, and why those for a receiver do not move, unless it is merely
@@ -64,7 +63,11 @@ final class OutboxProblems {
 
   void checkDisk(Now now, OutboxStore store) {
     disk.update(now, store.isBusy(), store.attempts());
-    show(now, ProblemCause.OUTBOX_DISK, "data directory", disk.isSilent() ? SILENT_DISK : null);
+    problems.show(
+        now.epochMillis(),
+        ProblemCause.OUTBOX_DISK,
+        "data directory",
+        disk.isSilent() ? SILENT_DISK : null);
   }
 
   /** Returns whether {@link #checkDisk} must be called again. */
@@ -81,8 +84,8 @@ final class OutboxProblems {
   void update(Now now, Destination sender, boolean maySend) {
     Pending overdue = sender.stall.overdue();
     String stalled = overdue == null ? null : UNHANDLED.formatted(overdue.id());
-    show(
-        now,
+    problems.show(
+        now.epochMillis(),
         ProblemCause.OUTBOX_STALLED,
         sender.to,
         sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
@@ -96,7 +99,11 @@ final class OutboxProblems {
   }
 
   void checkClock(Now now, Destination sender) {
-    show(now, ProblemCause.OUTBOX_CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
+    problems.show(
+        now.epochMillis(),
+        ProblemCause.OUTBOX_CLOCK,
+        sender.to,
+        sender.backlog.isHeld() ? HELD : null);
     if (sender.backlog.takeDoubt()) {
       problems.occurred(now, ProblemCause.OUTBOX_AGE_UNKNOWN, sender.to, 1, AGE_UNKNOWN);
     }
@@ -119,13 +126,5 @@ final class OutboxProblems {
             + ProblemCause.OUTBOX_EXPIRED.advice()
             + ". The outbox no longer has their bodies";
     problems.occurred(now, ProblemCause.OUTBOX_EXPIRED, subject, 1, text);
-  }
-
-  private void show(Now now, ProblemCause cause, String to, @Nullable String text) {
-    if (text != null) {
-      problems.report(now.epochMillis(), cause, to, text);
-    } else {
-      problems.solved(cause, to);
-    }
   }
 }

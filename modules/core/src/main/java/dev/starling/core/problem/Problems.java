@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lasting problems of a node. A component that detects a problem calls {@link #report}, and
@@ -86,6 +87,15 @@ public final class Problems implements Timed {
     Key key = Key.of(cause, subject);
     occurrences.remove(key);
     put(nowMillis, key, text);
+  }
+
+  /** Same as {@link #report}, or as {@link #solved} if the text is null. */
+  public void show(long nowMillis, ProblemCause cause, String subject, @Nullable String text) {
+    if (text == null) {
+      solved(cause, subject);
+    } else {
+      report(nowMillis, cause, subject, text);
+    }
   }
 
   /**

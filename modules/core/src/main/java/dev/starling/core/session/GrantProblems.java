@@ -123,8 +123,8 @@ final class GrantProblems implements Timed {
   private void review(Now now) {
     Rights rights = sessions.rights();
     Grants own = sessions.ownGrants();
-    show(
-        now,
+    problems.show(
+        now.epochMillis(),
         ProblemCause.UNLISTED_READ,
         "rights",
         RightsAccess.of(rights).hasRestricted()
@@ -134,8 +134,8 @@ final class GrantProblems implements Timed {
                 + " data; "
                 + ProblemCause.UNLISTED_READ.advice()
             : null);
-    show(
-        now,
+    problems.show(
+        now.epochMillis(),
         ProblemCause.RESTART_TO_CONVERT,
         "rights",
         RightsAccess.of(rights).isRestricted(self) == (own == null)
@@ -143,7 +143,7 @@ final class GrantProblems implements Timed {
                 + ProblemCause.RESTART_TO_CONVERT.advice()
             : null);
     if (own != null) {
-      show(now, ProblemCause.NOT_GRANTED, "tags and topics", idleLabel(own));
+      problems.show(now.epochMillis(), ProblemCause.NOT_GRANTED, "tags and topics", idleLabel(own));
     } else if (!sessions.isLeaf()) {
       running = new LabelReview(sessions, labels);
     }
@@ -154,9 +154,13 @@ final class GrantProblems implements Timed {
     if (review != null && review.advance()) {
       running = null;
       String topic = review.topicBetweenLeaves();
-      show(now, ProblemCause.NOT_GRANTED, "tags and topics", review.grantedElsewhere());
-      show(
-          now,
+      problems.show(
+          now.epochMillis(),
+          ProblemCause.NOT_GRANTED,
+          "tags and topics",
+          review.grantedElsewhere());
+      problems.show(
+          now.epochMillis(),
           ProblemCause.BETWEEN_LEAVES,
           "topics",
           topic == null
@@ -177,13 +181,5 @@ final class GrantProblems implements Timed {
     return RestrictedLabels.bounded(record).equals(record)
         ? null
         : "some have no effect, because " + RestrictedLabels.LIMITS;
-  }
-
-  private void show(Now now, ProblemCause cause, String subject, @Nullable String text) {
-    if (text == null) {
-      problems.solved(cause, subject);
-    } else {
-      problems.report(now.epochMillis(), cause, subject, text);
-    }
   }
 }

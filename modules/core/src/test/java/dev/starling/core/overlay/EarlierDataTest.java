@@ -35,7 +35,8 @@ class EarlierDataTest {
 
   private EarlierData earlier() {
     return new Surroundings()
-        .overlay(OverlayConfig.DEFAULT, SINCE, store, Surroundings.noDisk(), new SplittableRandom(1))
+        .overlay(
+            OverlayConfig.DEFAULT, SINCE, store, Surroundings.noDisk(), new SplittableRandom(1))
         .before(SINCE.incarnation());
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.erldist.internal;
 
+import java.util.HexFormat;
 import java.util.SplittableRandom;
 
 /**
@@ -24,14 +25,9 @@ public final class NettyDefaults {
   }
 
   private static String machineId(SplittableRandom random) {
-    StringBuilder id = new StringBuilder();
-    for (int i = 0; i < MACHINE_BYTES; i++) {
-      int value = random.nextInt(1 << Byte.SIZE);
-      id.append(i == 0 ? "" : ":")
-          .append(Character.forDigit(value >> 4, 16))
-          .append(Character.forDigit(value & 15, 16));
-    }
-    return id.toString();
+    byte[] id = new byte[MACHINE_BYTES];
+    random.nextBytes(id);
+    return HexFormat.ofDelimiter(":").formatHex(id);
   }
 
   private static void set(String property, String value) {

@@ -58,7 +58,9 @@ class FaultyLeafTest extends RestrictedFleet {
   }
 
   private void write(long series, long numbered, Item item) {
-    send(new FeedMessage.Writes(series, LongList.wrap(numbered), List.of(item), true, LongList.EMPTY));
+    send(
+        new FeedMessage.Writes(
+            series, LongList.wrap(numbered), List.of(item), true, LongList.EMPTY));
     swarm.advance(ofMillis(200));
   }
 
@@ -160,7 +162,8 @@ class FaultyLeafTest extends RestrictedFleet {
   void aFloodOfWritesCausesTenRoundsASecond() {
     for (int i = 0; i < 100; i++) {
       send(
-          new FeedMessage.Writes(1, LongList.wrap(++number), List.of(item(key("own"), "v")), false, LongList.EMPTY));
+          new FeedMessage.Writes(
+              1, LongList.wrap(++number), List.of(item(key("own"), "v")), false, LongList.EMPTY));
     }
     assertEquals(20, answers(FeedMessage.Written.class).size(), 1);
   }

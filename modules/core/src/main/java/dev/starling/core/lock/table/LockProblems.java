@@ -16,26 +16,22 @@ public final class LockProblems {
 
   /** Reports why this node gets no shards of a group. */
   public void reportShards(Now now, String group, @Nullable String text) {
-    if (text == null) {
-      problems.solved(ProblemCause.SHARDS, group);
-    } else {
-      problems.report(now.epochMillis(), ProblemCause.SHARDS, group, text);
-    }
+    problems.show(now.epochMillis(), ProblemCause.SHARDS, group, text);
   }
 
   /** Reports why a grant or a release waits for shared data. */
   public void reportData(Now now, @Nullable String text) {
-    report(now, ProblemCause.GRANT_WAITS_FOR_DATA, "grants", text);
+    problems.show(now.epochMillis(), ProblemCause.GRANT_WAITS_FOR_DATA, "grants", text);
   }
 
   /** Reports why this commander does not run its jobs. */
   public void reportRefusedJobs(Now now, @Nullable String text) {
-    report(now, ProblemCause.JOBS_NEED_QUORUM, "jobs", text);
+    problems.show(now.epochMillis(), ProblemCause.JOBS_NEED_QUORUM, "jobs", text);
   }
 
   /** Reports that the table is near its limit. */
   void reportLimit(Now now, @Nullable String text) {
-    report(now, ProblemCause.LOCK_TABLE_NEARLY_FULL, "locks", text);
+    problems.show(now.epochMillis(), ProblemCause.LOCK_TABLE_NEARLY_FULL, "locks", text);
   }
 
   /** Warns that a lease has ended before the writes of its holder were safe. */
@@ -68,13 +64,5 @@ public final class LockProblems {
         subject,
         1,
         "this node has lost " + what + ", and perhaps others: " + why);
-  }
-
-  private void report(Now now, ProblemCause cause, String subject, @Nullable String text) {
-    if (text == null) {
-      problems.solved(cause, subject);
-    } else {
-      problems.report(now.epochMillis(), cause, subject, text);
-    }
   }
 }

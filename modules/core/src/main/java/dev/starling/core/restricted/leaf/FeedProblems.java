@@ -43,13 +43,15 @@ final class FeedProblems {
   void update(Now now, Scope scope, @Nullable Base chosen, @Nullable Download download) {
     String before = stall;
     stall = chosen == null ? null : findStall(chosen, download);
-    report(
-        now,
+    problems.show(
+        now.epochMillis(),
         ProblemCause.FEED_STALLED,
+        SUBJECT,
         before == null ? null : stall); // A rollout causes short ones.
-    report(
-        now,
+    problems.show(
+        now.epochMillis(),
         ProblemCause.WRITES_DELAYED,
+        SUBJECT,
         store.delayed.values().stream()
             .filter(write -> write.neededBytes() > 0)
             .findFirst()
@@ -59,14 +61,6 @@ final class FeedProblems {
                         + ProblemCause.WRITES_DELAYED.advice())
                     .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
             .orElse(null));
-  }
-
-  private void report(Now now, ProblemCause cause, @Nullable String text) {
-    if (text == null) {
-      problems.solved(cause, SUBJECT);
-    } else {
-      problems.report(now.epochMillis(), cause, SUBJECT, text);
-    }
   }
 
   private @Nullable String findStall(Base chosen, @Nullable Download download) {

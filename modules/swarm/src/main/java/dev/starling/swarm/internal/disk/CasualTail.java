@@ -153,7 +153,7 @@ final class CasualTail {
       } else if (content instanceof TupleTerm mark
           && mark.arity() == 4
           && mark.get(0).equals(CASUAL)) {
-        isCasual = mark.get(1).equals(VERSION) && number(mark.get(2)) <= gapOffset;
+        isCasual = mark.get(1).equals(VERSION) && MoveRecords.number(mark.get(2)) <= gapOffset;
         if (isCasual && mark.get(3) instanceof ListTerm writers) {
           writers.elements().forEach(this::addWriter);
         }
@@ -167,14 +167,9 @@ final class CasualTail {
         throw new IllegalArgumentException("a writer is not {Node, Incarnation, Counter}");
       }
       counters.merge(
-          Replica.of(node.utf8(), number(writer.get(1))), number(writer.get(2)), Math::max);
-    }
-
-    private static long number(Term term) {
-      if (term instanceof IntegerTerm integer && integer.isLong()) {
-        return integer.small();
-      }
-      throw new IllegalArgumentException("a number of a mark is no 64-bit integer");
+          Replica.of(node.utf8(), MoveRecords.number(writer.get(1))),
+          MoveRecords.number(writer.get(2)),
+          Math::max);
     }
   }
 }

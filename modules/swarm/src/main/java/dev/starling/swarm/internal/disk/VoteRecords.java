@@ -72,8 +72,8 @@ final class VoteRecords {
         vote.term(),
         vote.node(),
         vote.incarnation(),
-        number(tuple.get(3)),
-        number(tuple.get(4)),
+        MoveRecords.number(tuple.get(3)),
+        MoveRecords.number(tuple.get(4)),
         tuple.get(5).equals(NONE) ? null : VotersCodec.decode(tuple.get(5)));
   }
 
@@ -81,15 +81,9 @@ final class VoteRecords {
     if (content instanceof TupleTerm promise
         && promise.arity() == 3
         && promise.get(1) instanceof BinaryTerm node) {
-      return new Vote(number(promise.get(0)), node.utf8(), number(promise.get(2)));
+      return new Vote(
+          MoveRecords.number(promise.get(0)), node.utf8(), MoveRecords.number(promise.get(2)));
     }
     throw new IllegalArgumentException("a vote is not {Term, Node, Incarnation}");
-  }
-
-  private static long number(Term term) {
-    if (term instanceof IntegerTerm integer && integer.isLong()) {
-      return integer.small();
-    }
-    throw new IllegalArgumentException("a number of a vote is no 64-bit integer");
   }
 }

@@ -56,17 +56,8 @@ public final class OwnPath {
    */
   public static void show(Problems problems, long nowMillis, List<Dates> path) {
     Instant now = Instant.ofEpochMilli(nowMillis);
-    show(problems, nowMillis, SUBJECT, describe(path.get(0), now));
-    show(problems, nowMillis, AUTHORITY, describeAuthority(path, now));
-  }
-
-  private static void show(
-      Problems problems, long nowMillis, String subject, @Nullable String text) {
-    if (text == null) {
-      problems.solved(ProblemCause.CERTIFICATE, subject);
-    } else {
-      problems.report(nowMillis, ProblemCause.CERTIFICATE, subject, text);
-    }
+    problems.show(nowMillis, ProblemCause.CERTIFICATE, SUBJECT, describe(path.get(0), now));
+    problems.show(nowMillis, ProblemCause.CERTIFICATE, AUTHORITY, describeAuthority(path, now));
   }
 
   private static @Nullable String describe(Dates own, Instant now) {

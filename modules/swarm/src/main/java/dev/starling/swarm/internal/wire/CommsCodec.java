@@ -107,8 +107,8 @@ final class CommsCodec {
                       in.integer("accepted"),
                       in.integer("handled"),
                       refused(in),
-                      optional(in, "probe", 0),
-                      optional(in, "window", 0))),
+                      in.integerOrZero("probe"),
+                      in.integerOrZero("window"))),
           MessageType.of(
               CommsMessage.Topical.class,
               "topic",
@@ -300,12 +300,7 @@ final class CommsCodec {
         in.text("target"),
         (int) count("hops", in.integer("hops"), 255),
         content,
-        optional(in, "lifetime", CommsMessage.Relayed.FOREVER));
-  }
-
-  private static long optional(FieldReader in, String key, long otherwise) throws FieldException {
-    Term term = in.get(key);
-    return term == null ? otherwise : FieldReader.integer(key, term);
+        in.integerOrZero("lifetime"));
   }
 
   private static long count(String key, long value, long max) throws FieldException {

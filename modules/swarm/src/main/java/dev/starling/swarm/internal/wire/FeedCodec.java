@@ -194,10 +194,6 @@ final class FeedCodec {
     return marks;
   }
 
-  private static long began(FieldReader in) throws FieldException {
-    return in.get("began") == null ? 0 : in.integer("began");
-  }
-
   private static Room room(FieldReader in) throws FieldException {
     Term rooms = in.get("rooms");
     if (rooms == null) {
@@ -216,7 +212,7 @@ final class FeedCodec {
         longs(in, "digests"),
         in.get("vector") == null ? null : OverlayCodec.readVector(in),
         in.get("asked") == null ? List.of() : marks(in, "asked"),
-        began(in));
+        in.integerOrZero("began"));
   }
 
   private static FeedMessage.Opened opened(FieldReader in) throws FieldException {
@@ -230,7 +226,7 @@ final class FeedCodec {
         in.integer("clock"),
         room(in),
         in.get("has") == null ? LongList.EMPTY : longs(in, "has"),
-        began(in));
+        in.integerOrZero("began"));
   }
 
   private static FeedMessage.Page page(FieldReader in) throws FieldException {

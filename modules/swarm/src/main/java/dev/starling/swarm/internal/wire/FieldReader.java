@@ -33,6 +33,12 @@ final class FieldReader {
     return integer(key, get(key));
   }
 
+  /** Returns 0 if the field is missing. */
+  long integerOrZero(String key) throws FieldException {
+    Term term = get(key);
+    return term == null ? 0 : integer(key, term);
+  }
+
   String text(String key) throws FieldException {
     return text(key, get(key));
   }

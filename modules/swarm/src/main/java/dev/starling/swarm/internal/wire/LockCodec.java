@@ -61,7 +61,9 @@ final class LockCodec {
               },
               in ->
                   new LockMessage.Fetch(
-                      in.integer(TERM), orZero(in, "own_term"), orZero(in, "own_version"))),
+                      in.integer(TERM),
+                      in.integerOrZero("own_term"),
+                      in.integerOrZero("own_version"))),
           MessageType.of(
               LockMessage.Copy.class,
               "lock_copy",
@@ -216,8 +218,8 @@ final class LockCodec {
 
   private static LockChanges locks(FieldReader in) throws FieldException {
     return LockChanges.parse(FieldReader.text(LOCKS, in.get(LOCKS), LockChanges.MAX_BYTES + 100))
-        .at(orZero(in, CLOCK))
-        .reserving(orZero(in, RESERVED));
+        .at(in.integerOrZero(CLOCK))
+        .reserving(in.integerOrZero(RESERVED));
   }
 
   private static void put(FieldWriter out, LockChanges locks) {
@@ -230,9 +232,5 @@ final class LockCodec {
     if (value != 0) {
       out.put(key, value);
     }
-  }
-
-  private static long orZero(FieldReader in, String key) throws FieldException {
-    return in.get(key) == null ? 0 : in.integer(key);
   }
 }

@@ -37,10 +37,7 @@ public final class OutboxCodec {
           MessageType.of(
               StoredMessage.Ask.class, "outbox_ask", OutboxCodec::encodeAsk, OutboxCodec::ask),
           MessageType.of(
-              StoredMessage.Batch.class,
-              "outbox_batch",
-              PackedOutbox::write,
-              OutboxCodec::batch),
+              StoredMessage.Batch.class, "outbox_batch", PackedOutbox::write, OutboxCodec::batch),
           MessageType.of(
               StoredMessage.Answer.class,
               "outbox_answer",

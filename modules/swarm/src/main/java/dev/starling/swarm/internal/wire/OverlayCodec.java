@@ -74,7 +74,7 @@ final class OverlayCodec {
                       readVector(in),
                       in.integer("digest"),
                       in.integer("clock"),
-                      survey(in),
+                      in.integerOrZero("survey"),
                       Objects.requireNonNullElse(
                           TopologyCodec.known(Completeness.class, in.get("copy")),
                           Completeness.PARTIAL),
@@ -101,7 +101,7 @@ final class OverlayCodec {
               },
               in ->
                   new OverlayMessage.StateRequest(
-                      survey(in), in.get("urgent") != null && in.bool("urgent"))),
+                      in.integerOrZero("survey"), in.get("urgent") != null && in.bool("urgent"))),
           MessageType.of(
               OverlayMessage.Changes.class,
               "overlay_changes",
@@ -125,7 +125,7 @@ final class OverlayCodec {
                       in.integer("seq"),
                       in.bool("go_on"),
                       in.get("dropped") != null && in.bool("dropped"),
-                      in.get("term") == null ? 0 : in.integer("term"))),
+                      in.integerOrZero("term"))),
           MessageType.of(
               OverlayMessage.Nack.class,
               "overlay_nack",
@@ -156,10 +156,6 @@ final class OverlayCodec {
     if (survey != 0) {
       out.put("survey", survey);
     }
-  }
-
-  private static long survey(FieldReader in) throws FieldException {
-    return in.get("survey") == null ? 0 : in.integer("survey");
   }
 
   private static void putChanges(OverlayMessage.Changes changes, FieldWriter out) {

@@ -31,7 +31,7 @@ final class SessionCodec {
               Ping.class,
               "ping",
               SessionCodec::encodePing,
-              in -> new Ping(in.integer("seq"), in.get("rtt") == null ? 0 : in.integer("rtt"))),
+              in -> new Ping(in.integer("seq"), in.integerOrZero("rtt"))),
           MessageType.of(
               SessionMessage.Crowd.class,
               "crowd",

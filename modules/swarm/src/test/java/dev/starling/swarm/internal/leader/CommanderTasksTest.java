@@ -134,11 +134,13 @@ class CommanderTasksTest {
 
   @Test
   void aTaskThatFailsStartsAgainAfterAPause() {
-    tasks.add(null, term -> {
-      term.closeAtEnd(() -> log.add("close"));
-      log.add("run " + term.token().term());
-      throw new IllegalStateException("no connection");
-    });
+    tasks.add(
+        null,
+        term -> {
+          term.closeAtEnd(() -> log.add("close"));
+          log.add("run " + term.token().term());
+          throw new IllegalStateException("no connection");
+        });
     command(5, Quorum.ONE);
     tasks.update();
     assertEquals(List.of("run 5", "close"), log);

@@ -119,7 +119,8 @@ class EntryMemoryTest {
       IntFunction<OverlayKey> key, IntFunction<Value.Dictionary> value, Use use) {
     int rounds = use == Use.WRITTEN_TWICE ? 2 : 1;
     SharedIndex index = new SharedIndex();
-    TacticalOverlay overlay = LoneCore.core(OverlayConfig.DEFAULT.withRecords(1, 1), index::apply).overlay();
+    TacticalOverlay overlay =
+        LoneCore.core(OverlayConfig.DEFAULT.withRecords(1, 1), index::apply).overlay();
     index.load(overlay);
     for (int i = 0; i < rounds * ENTRIES; i++) {
       OverlayKey place = key.apply(i % ENTRIES);

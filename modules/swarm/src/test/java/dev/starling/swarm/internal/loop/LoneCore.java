@@ -22,7 +22,8 @@ public final class LoneCore {
 
   public static CoreLoop on(
       EventExecutor executor, Rights rights, @Nullable StateJournal journal, EventSink listeners) {
-    return new CoreLoop("a@h", executor, sink -> core(rights, journal, OverlayConfig.DEFAULT, sink), listeners);
+    return new CoreLoop(
+        "a@h", executor, sink -> core(rights, journal, OverlayConfig.DEFAULT, sink), listeners);
   }
 
   /** Returns a core without a loop or a disk. */
@@ -34,7 +35,8 @@ public final class LoneCore {
     return core(Rights.ALL, null, overlay, sink);
   }
 
-  private static SwarmCore core(Rights rights, @Nullable StateJournal journal, OverlayConfig overlay, EventSink sink) {
+  private static SwarmCore core(
+      Rights rights, @Nullable StateJournal journal, OverlayConfig overlay, EventSink sink) {
     CoreConfig config =
         new CoreConfig(
             "a@h",

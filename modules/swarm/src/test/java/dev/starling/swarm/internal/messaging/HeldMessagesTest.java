@@ -41,7 +41,8 @@ class HeldMessagesTest {
             expired.addAll(numbers);
           }
         };
-    return new MessageInbox(Runnable::run, 10_500_000, outcomes, DEADLINE, () -> nowNanos, NoHost.create());
+    return new MessageInbox(
+        Runnable::run, 10_500_000, outcomes, DEADLINE, () -> nowNanos, NoHost.create());
   }
 
   private static MessageReceived message(long number, Priority priority, Value body) {

@@ -39,7 +39,13 @@ class MessageInboxTest {
   @Test
   void onlyFurtherCriticalMessagesWaitForTheEndOfTheirRow() {
     MessageInbox inbox =
-        new MessageInbox(Runnable::run, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0, NoHost.create());
+        new MessageInbox(
+            Runnable::run,
+            1_000_000,
+            new NoOutcomes(),
+            Duration.ofDays(1),
+            () -> 0,
+            NoHost.create());
     inbox.subscribe(message -> heard.add(message.number()));
     inbox.add(
         new MessageReceived(0, 1, "b", Priority.HIGH, false, Value.of("x"), null, null),
@@ -60,7 +66,8 @@ class MessageInboxTest {
   @Tag("slow")
   void boundsTheMemoryOfWaitingMessages() {
     MessageInbox inbox =
-        new MessageInbox(later::add, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0, NoHost.create());
+        new MessageInbox(
+            later::add, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0, NoHost.create());
     inbox.subscribe(message -> heard.add(message.number()));
     Value large = Value.of("я".repeat(119_000));
     for (int i = 0; i < 1_000; i++) {
@@ -78,7 +85,13 @@ class MessageInboxTest {
   void logsAHandlerThatDoesNotReturn() throws Exception {
     long[] nowNanos = {0};
     MessageInbox inbox =
-        new MessageInbox(Runnable::run, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> nowNanos[0], NoHost.create());
+        new MessageInbox(
+            Runnable::run,
+            1_000_000,
+            new NoOutcomes(),
+            Duration.ofDays(1),
+            () -> nowNanos[0],
+            NoHost.create());
     CompletableFuture<String> logged = new CompletableFuture<>();
     Logger logger = Logger.getLogger("dev.starling.messages");
     Handler recorder =
@@ -104,7 +117,8 @@ class MessageInboxTest {
   @Test
   void aLaterHandlerReceivesNoOldMessages() {
     MessageInbox inbox =
-        new MessageInbox(later::add, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0, NoHost.create());
+        new MessageInbox(
+            later::add, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0, NoHost.create());
     Subscription first = inbox.subscribe(message -> {});
     inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("old"), null, null));
     inbox.add(

@@ -30,7 +30,8 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   private long numbers;
   private Consumer<String> work = text -> {};
   private final MessageInbox inbox =
-      new MessageInbox(tasks::add, 1L << 30, this, Duration.ofDays(1), () -> nowNanos, NoHost.create());
+      new MessageInbox(
+          tasks::add, 1L << 30, this, Duration.ofDays(1), () -> nowNanos, NoHost.create());
   private final Handlers stored =
       inbox.takeStored(() -> 0, Runnable::run, (message, verdict) -> {});
 

@@ -34,7 +34,8 @@ class StoredTurnsTest {
           public void expired(List<Long> numbers) {}
         };
     MessageInbox inbox =
-        new MessageInbox(tasks::add, 1 << 20, outcomes, Duration.ofDays(1), () -> 0, NoHost.create());
+        new MessageInbox(
+            tasks::add, 1 << 20, outcomes, Duration.ofDays(1), () -> 0, NoHost.create());
     Handlers stored = inbox.takeStored(() -> 0, Runnable::run, (message, verdict) -> {});
     List<Long> handled = new ArrayList<>();
     HeldMessages held = byClient ? inbox.hold(stalled -> {}) : null;

@@ -90,12 +90,29 @@ class FeedCodecTest {
               new FeedMessage.Writes(1, ONE, List.of(VALUE), false, ascending(1 + more)),
               new FeedMessage.Written(1, 1, Map.of(), 0, new Room(-more, 1)),
               new FeedMessage.Page(null, ascending(1_024 + more)),
-              new FeedMessage.Writes(1, ascending(256 + more), Collections.nCopies(256 + more, VALUE), false, LongList.EMPTY),
-              new FeedMessage.Writes(1, ascending(1 - more), Collections.nCopies(1 - more, VALUE), false, LongList.EMPTY),
+              new FeedMessage.Writes(
+                  1,
+                  ascending(256 + more),
+                  Collections.nCopies(256 + more, VALUE),
+                  false,
+                  LongList.EMPTY),
+              new FeedMessage.Writes(
+                  1,
+                  ascending(1 - more),
+                  Collections.nCopies(1 - more, VALUE),
+                  false,
+                  LongList.EMPTY),
               new FeedMessage.Writes(1, ascending(1 + more), List.of(VALUE), false, LongList.EMPTY),
-              new FeedMessage.Writes(1, LongList.wrap(1, 2L - more), List.of(VALUE, VALUE), false, LongList.EMPTY),
-              new FeedMessage.Writes(1, ONE, List.of(Item.removal(KEY, -more)), false, LongList.EMPTY),
-              new FeedMessage.Writes(1, ONE, List.of(new Item(KEY, 9, VALUE.value(), -more, null)), false, LongList.EMPTY))) {
+              new FeedMessage.Writes(
+                  1, LongList.wrap(1, 2L - more), List.of(VALUE, VALUE), false, LongList.EMPTY),
+              new FeedMessage.Writes(
+                  1, ONE, List.of(Item.removal(KEY, -more)), false, LongList.EMPTY),
+              new FeedMessage.Writes(
+                  1,
+                  ONE,
+                  List.of(new Item(KEY, 9, VALUE.value(), -more, null)),
+                  false,
+                  LongList.EMPTY))) {
         assertEquals(
             more == 0,
             MessageCodec.receive(MessageCodec.encode(request), 0) instanceof MessageCodec.Known,

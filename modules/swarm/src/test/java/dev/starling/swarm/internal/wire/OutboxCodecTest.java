@@ -50,8 +50,7 @@ class OutboxCodecTest {
     Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked));
     assertEquals(new MessageCodec.Known(answer), receive(answer));
     assertInstanceOf(
-        MessageCodec.Malformed.class,
-        receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked)));
+        MessageCodec.Malformed.class, receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked)));
   }
 
   @Test
