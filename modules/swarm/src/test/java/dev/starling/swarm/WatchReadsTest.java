@@ -1,8 +1,10 @@
 package dev.starling.swarm;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.CompletionException;
 import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.SharedMap.Change;
@@ -185,5 +187,21 @@ class WatchReadsTest {
     await(set.add("first"));
     assertEquals(Set.of("first", "passing"), listings.take());
     assertEquals(Set.of("first"), listings.take());
+  }
+
+  @Test
+  void aListenerIsNotToldOfItsOwnRefusedWrite() throws InterruptedException {
+    watch();
+    try (Lease lease = node.lock("l").withoutSharedData().acquire(Duration.ofSeconds(30))) {
+      map().ownedBy(lease).update("p/k", _ -> 2);
+      assertEquals(1, changes.take().after());
+      assertEquals(2, changes.take().after());
+      Runnable repairs =
+          () -> {
+            read("get", "p/k");
+            assertThrows(CompletionException.class, () -> put("k", 3));
+          };
+      assertEquals(List.of(), after(repairs));
+    }
   }
 }

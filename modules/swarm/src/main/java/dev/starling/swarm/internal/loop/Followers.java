@@ -82,7 +82,12 @@ final class Followers {
     }
   }
 
-  void mark(OverlayKey key, @Nullable Value before, @Nullable Value after) {
+  /**
+   * Tells the followers of a key that readers may have seen another value than the stored one.
+   *
+   * @param author has written that value in vain. If it were told, it would do so again for ever
+   */
+  void mark(OverlayKey key, @Nullable Value before, @Nullable Value after, @Nullable Follower author) {
     if (!SharedKey.isShared(key)) {
       return;
     }
@@ -92,7 +97,7 @@ final class Followers {
         break;
       }
       for (Follower follower : byPrefix.getOrDefault(id.substring(0, length), List.of())) {
-        follower.mark(id, before, after);
+        follower.mark(id, follower.equals(author) ? after : before, after);
         tell(follower);
       }
     }

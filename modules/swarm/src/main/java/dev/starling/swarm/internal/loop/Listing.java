@@ -1,90 +1,94 @@
 package dev.starling.swarm.internal.loop;
 
-import dev.starling.core.api.SharedKind;
-import dev.starling.core.api.Value;
 import dev.starling.core.slice.NameMap;
-import dev.starling.core.value.SharedKey;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a map or set with a prefix, as they were at the instant when this listing began.
- *
- * <p>One thread scans the entries without a lock. Meanwhile the {@link SharedIndex} notes, with its
- * monitor, what each changed key had before. Those values then replace the scanned ones. A slow
- * reader keeps little more than a reference for each entry.
+ * The entries of a {@link TextTable} as they were at the instant when this listing began. One
+ * thread reads them from the live table, without a lock and only as far as it needs them, and takes
+ * back the changes since that instant.
  */
-final class Listing {
-  private final String collectionId;
-  private final String prefix;
-  private final Map<String, Value.@Nullable Dictionary> replaced = new HashMap<>();
+final class Listing<V> {
+  /**
+   * What the changes of a table have replaced. It knows only its last link, so a change stays in
+   * memory only for the listings that have yet to pass it.
+   */
+  static final class Log<V> {
+    private Link<V> last = new Link<>();
+    private int length;
 
-  /** What the scan has found: all keys, and a value for each that has the prefix. */
-  private NameMap<Boolean> scannedKeys = NameMap.empty();
+    /** Null until the log ends. Later changes do not reach this copy of the table. */
+    private volatile @Nullable TextTable<V> end;
 
-  private final List<Value.@Nullable Dictionary> scannedValues = new ArrayList<>();
+    /** Notes a change before the table shows it, and returns the number of all. */
+    int add(String key, @Nullable V before) {
+      Link<V> added = new Link<>();
+      last.next = new Change<>(key, before, added);
+      last = added;
+      return ++length;
+    }
 
-  Listing(SharedKind kind, String collection, String prefix) {
-    this.collectionId = SharedKey.prefix(kind, collection);
-    this.prefix = prefix;
-  }
-
-  void handleChange(String id, Value.@Nullable Dictionary before) {
-    if (id.startsWith(collectionId) && id.startsWith(prefix, collectionId.length())) {
-      String key = id.substring(collectionId.length());
-      if (!replaced.containsKey(key)) {
-        replaced.put(key, before);
-      }
+    void endWith(TextTable<V> copy) {
+      end = copy;
     }
   }
 
-  void scan(TextTable<Value.Dictionary> table, boolean withValues) {
-    scannedKeys = table.keys();
-    if (withValues) {
-      withPrefix(scannedKeys).forEach(key -> scannedValues.add(table.get(key)));
+  private static final class Link<V> {
+    volatile @Nullable Change<V> next;
+  }
+
+  private record Change<V>(String key, @Nullable V before, Link<V> rest) {}
+
+  private final TextTable<V> table;
+  private final Log<V> log;
+  private final Map<String, @Nullable V> replaced = new HashMap<>();
+  private Link<V> passed;
+
+  /** The table must not change during this call. */
+  Listing(TextTable<V> table, Log<V> log) {
+    this.table = table;
+    this.log = log;
+    this.passed = log.last;
+  }
+
+  /** Returns the entries whose keys start with a text, in the order of their keys. */
+  Stream<Map.Entry<String, V>> entries(String start) {
+    NameMap<Boolean> keys = read(TextTable::keys);
+    for (String key : replaced.keySet()) {
+      keys = keys.with(key, true);
     }
+    return StreamSupport.stream(
+            Spliterators.spliteratorUnknownSize(keys.from(start), Spliterator.ORDERED), false)
+        .map(Map.Entry::getKey)
+        .takeWhile(key -> key.startsWith(start))
+        .map(this::entry)
+        .filter(Objects::nonNull);
   }
 
-  /** Returns the keys in their order. */
-  Stream<String> keys() {
-    return foundOrChangedKeys()
-        .filter(key -> replaced.get(key) != null || !replaced.containsKey(key));
-  }
-
-  /** Returns the entries in the order of their keys. The scan must have read the values. */
-  Stream<Map.Entry<String, Value.Dictionary>> entries() {
-    Iterator<Value.@Nullable Dictionary> values = scannedValues.iterator();
-    return foundOrChangedKeys().map(key -> entry(key, values)).filter(Objects::nonNull);
-  }
-
-  private Map.@Nullable Entry<String, Value.Dictionary> entry(
-      String key, Iterator<Value.@Nullable Dictionary> values) {
-    boolean wasScanned = !replaced.containsKey(key) || scannedKeys.containsKey(key);
-    Value.Dictionary value = replaced.getOrDefault(key, wasScanned ? values.next() : null);
+  private Map.@Nullable Entry<String, V> entry(String key) {
+    V later = this.<@Nullable V>read(from -> from.get(key));
+    V value = replaced.getOrDefault(key, later);
     return value == null ? null : Map.entry(key, value);
   }
 
-  private Stream<String> foundOrChangedKeys() {
-    NameMap<Boolean> all = scannedKeys;
-    for (String key : replaced.keySet()) {
-      all = all.with(key, true);
+  /** Reads a later state, and then learns all that was replaced up to that state. */
+  private <T extends @Nullable Object> T read(Function<TextTable<V>, T> part) {
+    T live = part.apply(table);
+    TextTable<V> end = log.end;
+    for (Change<V> change = passed.next; change != null; change = passed.next) {
+      if (!replaced.containsKey(change.key)) {
+        replaced.put(change.key, change.before);
+      }
+      passed = change.rest;
     }
-    return withPrefix(all);
-  }
-
-  private Stream<String> withPrefix(NameMap<Boolean> keys) {
-    return StreamSupport.stream(
-            Spliterators.spliteratorUnknownSize(keys.from(prefix), Spliterator.ORDERED), false)
-        .map(Map.Entry::getKey)
-        .takeWhile(key -> key.startsWith(prefix));
+    return end == null ? live : part.apply(end);
   }
 }

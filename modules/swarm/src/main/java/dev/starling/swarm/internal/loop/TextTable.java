@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.slice.NameMap;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ final class TextTable<V> {
    * The ids that {@link #keys} may show wrongly; null if there are many. Guarded by this object.
    */
   private @Nullable List<String> changed = new ArrayList<>(0);
+
+  /** Only listings keep it, since a reader that stops early does not say so. */
+  private @Nullable WeakReference<Listing.Log<V>> log;
 
   /** Creates a table whose ids are its keys. */
   TextTable() {
@@ -137,11 +141,29 @@ final class TextTable<V> {
 
   /** Sets the value of an id, or removes it if the value is null. Returns the previous value. */
   @Nullable V set(String id, @Nullable V value) {
+    Listing.Log<V> open = log == null ? null : log.get();
+    if (open != null && open.add(keyOf(id), values.get(id)) > FEW + size) {
+      // A listing that nobody continues must not collect changes for good.
+      TextTable<V> copy = new TextTable<>(prefix);
+      values.forEach(copy::set);
+      open.endWith(copy);
+      log = null;
+    }
     V before = values.set(id, value);
     if ((before == null) != (value == null)) {
       keyChanged(id);
     }
     return before;
+  }
+
+  /** Begins a listing. It counts as a change: no other one may run meanwhile. */
+  Listing<V> list() {
+    Listing.Log<V> open = log == null ? null : log.get();
+    if (open == null) {
+      open = new Listing.Log<>();
+      log = new WeakReference<>(open);
+    }
+    return new Listing<>(this, open);
   }
 
   private synchronized void keyChanged(String id) {

@@ -152,7 +152,7 @@ record NamedCollection(
   /** Returns all keys with a prefix as they are at one instant, in their order. */
   Stream<String> listKeys(String prefix) {
     Deciding.checkOutsideTransaction(index);
-    return index.listKeys(kind, name, prefix);
+    return index.list(kind, name, prefix).map(Map.Entry::getKey);
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {
