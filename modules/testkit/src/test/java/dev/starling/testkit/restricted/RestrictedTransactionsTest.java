@@ -85,6 +85,44 @@ class RestrictedTransactionsTest extends RestrictedFleet {
     assertMap(bank.entries(), "limits", TRUCK);
   }
 
+  /** A transaction comes while a turn of plain writes is under way, which may have its key. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aTransactionIsWholeBesideBurstsOfPlainWrites(boolean opensAccounts) {
+    start(A, TRUCK);
+    swarm.link(A, TRUCK).roundTrip(ofMillis(60)).rate(1_000_000);
+    SharedMap<String, String> bank = map(A, "limits");
+    var _ = bank.put("bank", "1000 ");
+    settle();
+    for (int round = 0; round < 12; round++) {
+      String account = opensAccounts ? "k" + round : "k";
+      for (int i = 0; i < 80; i++) {
+        var _ = bank.put("noise" + i, "0 " + text(round * 80 + i, 4_000));
+      }
+      if (opensAccounts) {
+        var _ = bank.put(account, "0 ");
+      }
+      swarm.advance(ofMillis(100L * round));
+      String padding = " " + text(round, 4_000);
+      swarm
+          .node(A)
+          .transact(tx -> {
+            tx.put(bank, "bank", amount(tx.get(bank, "bank").orElseThrow()) - 20 + padding);
+            for (int i = 0; i < 20; i++) {
+              String to = i == 0 ? account : "other" + i;
+              tx.put(bank, to, tx.get(bank, to).map(this::amount).orElse(0) + 1 + padding);
+            }
+            return 0;
+          });
+      for (int step = 0; step < 250; step++) {
+        swarm.advance(ofMillis(20));
+        int sum = map(TRUCK, "limits").entries().values().stream().mapToInt(this::amount).sum();
+        assertEquals(1_000, sum, "round " + round);
+      }
+    }
+    assertMap(bank.entries(), "limits", TRUCK);
+  }
+
   private int amount(String value) {
     return Integer.parseInt(value.substring(0, value.indexOf(' ')));
   }

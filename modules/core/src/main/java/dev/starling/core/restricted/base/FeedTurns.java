@@ -73,7 +73,7 @@ final class FeedTurns {
     }
     boolean hasNews = feed.changes.hasNews();
     feed.changes.setIdle(!hasNews);
-    if (hasNews && !feed.isInWholeTurn()) {
+    if (hasNews && !feed.holdsNextTurn()) {
       turns.add(feed);
     }
   }
@@ -118,7 +118,9 @@ final class FeedTurns {
       ServedFeed feed = Objects.requireNonNull(turns.pollFirst());
       slice.spend(Slice.LEAF / 4);
       boolean waits = feed.changes.isInTurn();
-      feed.beginTurn(now, store, slice);
+      if (!feed.holdsNextTurn()) {
+        feed.beginTurn(now, store, slice);
+      }
       schedule(feed);
       if (!waits && feed.changes.isInTurn()) {
         call(now, feed);

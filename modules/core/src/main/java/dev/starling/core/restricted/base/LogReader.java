@@ -63,7 +63,6 @@ final class LogReader {
   private long cursor;
 
   private boolean hasMissed;
-  private boolean sendsLatest = true;
 
   /** Begins after the changes that the logs hold now. */
   LogReader(String node, ChangeLogs all, List<ChangeLog> logs) {
@@ -123,11 +122,6 @@ final class LogReader {
     return false;
   }
 
-  /** While this is false, the receiver sends the values that the keys had when the turn began. */
-  void setSendsLatest(boolean sendsLatest) {
-    this.sendsLatest = sendsLatest;
-  }
-
   /** An idle reader is found through {@link ChangeLog#nextToWake}. */
   void setIdle(boolean isIdle) {
     for (ChangeLog log : logs) {
@@ -185,22 +179,24 @@ final class LogReader {
   /**
    * Passes changes of this turn to a receiver, each as its key and the timestamp for a removal,
    * until that returns false. It may pass none, although the turn goes on.
+   *
+   * @param sendsLatest false if the receiver sends the values with which the last turn began
    */
-  void poll(Slice slice, BiPredicate<OverlayKey, Long> receiver) {
-    boolean goesOn = pass(receiver);
+  void poll(Slice slice, boolean sendsLatest, BiPredicate<OverlayKey, Long> receiver) {
+    boolean goesOn = pass(sendsLatest, receiver);
     if (goesOn && phase != Phase.BETWEEN_TURNS) {
       take(slice);
-      goesOn = pass(receiver);
+      goesOn = pass(sendsLatest, receiver);
     }
     while (goesOn && phase == Phase.BETWEEN_TURNS && !waiting.isEmpty()) {
       slice.spend(1);
       enterTurn(waiting.remove(), slice);
-      goesOn = pass(receiver) && slice.hasRoom();
+      goesOn = pass(sendsLatest, receiver) && slice.hasRoom();
     }
   }
 
   /** Returns whether the receiver has room for more. */
-  private boolean pass(BiPredicate<OverlayKey, Long> receiver) {
+  private boolean pass(boolean sendsLatest, BiPredicate<OverlayKey, Long> receiver) {
     for (Change change = taken.poll(); change != null; change = taken.poll()) {
       Change latest = change.log.hasChangesAfter(end) ? change.log.latest(change.key) : null;
       long lastStamp = change.lastStamp;

@@ -78,20 +78,21 @@ final class ServedFeed {
 
   private long turnBegunNanos;
 
-  /** Null unless the leaf is to show the present turn as a whole. */
-  private @Nullable WholeTurn whole;
+  /** Null between turns, and while the leaf compares or lags. */
+  private @Nullable Basis basis;
 
   /** Whether the leaf keeps values back until a further message. */
   private boolean owesEnd;
 
   /**
-   * A turn with transactions. Later values could be parts of further ones, so it sends none.
+   * The store in which the last turn began. While transactions wait, the leaf gets its values,
+   * since later ones could be parts of those.
    *
-   * @param store as it was when the turn began
    * @param written the keys that the leaf has written since, for which that store is too old
+   * @param isWhole whether the turn itself may have transactions, so that it must show as a whole
    */
-  private record WholeTurn(
-      CausalStore<OverlayKey, Value.Dictionary> store, Set<OverlayKey> written) {}
+  private record Basis(
+      CausalStore<OverlayKey, Value.Dictionary> store, Set<OverlayKey> written, boolean isWhole) {}
 
   /**
    * What a leaf asks for, and how the store of a round stands to that.
@@ -161,9 +162,7 @@ final class ServedFeed {
 
   /** Gives up a whole turn that is late, and lets the leaf try a full store again after a pause. */
   void look(Now now) {
-    if (whole != null && now.nanos() - turnBegunNanos >= WHOLE_TURN_NANOS) {
-      setWhole(null);
-    }
+    dropBasisIfLate(now);
     if (fullNanos != null && now.nanos() - fullNanos >= FULL_PAUSE_NANOS) {
       fullNanos = null;
       owesRoom = true;
@@ -180,37 +179,39 @@ final class ServedFeed {
   boolean needsLook() {
     return standing == Standing.BEHIND
         || fullNanos != null
-        || whole != null
+        || holdsNextTurn()
         || !keeps.isEmpty()
         || changes.hasMissed();
   }
 
-  private void setWhole(@Nullable WholeTurn next) {
-    whole = next;
-    changes.setSendsLatest(next == null);
+  private void dropBasisIfLate(Now now) {
+    if (now.nanos() - turnBegunNanos >= WHOLE_TURN_NANOS) {
+      basis = null;
+    }
   }
 
-  /** While this holds, no further turn may begin. */
-  boolean isInWholeTurn() {
-    return whole != null;
+  /** Returns whether no further turn may begin, since that would mix it with a transaction. */
+  boolean holdsNextTurn() {
+    return basis != null && (basis.isWhole || changes.hasAtomicNews());
   }
 
   /** The base has answered a write of the leaf. */
   void handleWritten(OverlayKey key) {
-    if (whole != null) {
-      whole.written.add(key);
+    if (basis != null) {
+      basis.written.add(key);
     }
   }
 
   /** Begins a turn. The logs must have all changes of the store. */
   void beginTurn(Now now, CausalStore<OverlayKey, Value.Dictionary> store, Slice slice) {
-    boolean isWhole = !changes.isInTurn() && differing.isEmpty() && changes.hasAtomicNews();
+    boolean keepsUp = basis != null || (!changes.isInTurn() && differing.isEmpty());
+    boolean isWhole = changes.hasAtomicNews();
     LeafPace pace = parts.peers().leafPace(node);
     turnBegunNanos = now.nanos();
     turnNanos = turnBegunNanos + (pace == null ? 0 : pace.syncInterval().toNanos());
     isTurnUnused = true;
     changes.beginTurn(slice);
-    setWhole(isWhole && changes.isInTurn() ? new WholeTurn(store, new HashSet<>()) : null);
+    basis = keepsUp && changes.isInTurn() ? new Basis(store, new HashSet<>(), isWhole) : null;
   }
 
   boolean hasEndedEmptyTurn() {
@@ -237,7 +238,7 @@ final class ServedFeed {
   }
 
   boolean hasWork() {
-    return changes.isInTurn() || page != null || owesRoom || whole != null || owesEnd;
+    return changes.isInTurn() || page != null || owesRoom || basis != null || owesEnd;
   }
 
   /**
@@ -251,9 +252,11 @@ final class ServedFeed {
       int maxBytes,
       Slice slice) {
     Batch changed = new Batch(maxBytes);
-    WholeTurn turn = whole;
+    dropBasisIfLate(now);
+    Basis turn = holdsNextTurn() ? basis : null;
     changes.poll(
         slice,
+        /* sendsLatest= */ turn == null,
         (key, lastStamp) -> {
           var write = (turn == null || turn.written.contains(key) ? store : turn.store).write(key);
           changed.add(write == null ? Item.removal(key, lastStamp) : toItem(now, write));
@@ -261,17 +264,18 @@ final class ServedFeed {
         });
     isTurnUnused &= changed.items.isEmpty();
     if (!changes.isInTurn()) {
-      setWhole(null);
+      basis = null;
     }
+    boolean more = basis != null && basis.isWhole;
     Batch compared = new Batch(maxBytes);
     LongList lacked = page == null ? null : compare(now, store, page, compared, slice);
     changed.items.addAll(compared.items);
     slice.spend(changed.items.size());
-    if (changed.items.isEmpty() && lacked == null && !owesRoom && !(owesEnd && whole == null)) {
+    if (changed.items.isEmpty() && lacked == null && !owesRoom && !(owesEnd && !more)) {
       return null;
     }
     owesRoom = false;
-    owesEnd = whole != null;
+    owesEnd = more;
     return new FeedMessage.Values(
         open.feed(),
         round,

@@ -49,7 +49,7 @@ class LogReaderTest {
   private static List<String> rest(LogReader reader) {
     List<String> ids = new ArrayList<>();
     while (reader.isInTurn()) {
-      reader.poll(new Slice(Slices.DEFAULT), (key, lastStamp) -> ids.add(key.id()));
+      reader.poll(new Slice(Slices.DEFAULT), true, (key, lastStamp) -> ids.add(key.id()));
     }
     return ids;
   }
@@ -148,7 +148,7 @@ class LogReaderTest {
           readers
               .get(who)
               .poll(
-                  new Slice(Slices.DEFAULT),
+                  new Slice(Slices.DEFAULT), true,
                   (key, lastStamp) -> {
                     copies.get(who).put(key.id(), store.getOrDefault(key.id(), 0L));
                     return random.nextInt(10) > 0;
@@ -192,7 +192,7 @@ class LogReaderTest {
         int[] room = {each == reader ? 2 : 1 + random.nextInt(3)};
         while (room[0] > 0 && each.isInTurn()) {
           each.poll(
-              new Slice(Slices.DEFAULT),
+              new Slice(Slices.DEFAULT), true,
               (key, lastStamp) -> {
                 if (each == reader) {
                   since.remove(key.id());
@@ -257,7 +257,7 @@ class LogReaderTest {
     rest(reader);
     reader.beginTurn(new Slice(Slices.DEFAULT));
     List<Long> stamps = new ArrayList<>();
-    reader.poll(new Slice(Slices.DEFAULT), (key, lastStamp) -> stamps.add(lastStamp));
+    reader.poll(new Slice(Slices.DEFAULT), true, (key, lastStamp) -> stamps.add(lastStamp));
     assertEquals(List.of(99L), stamps);
   }
 
