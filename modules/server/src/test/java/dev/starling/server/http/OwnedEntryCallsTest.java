@@ -116,7 +116,7 @@ class OwnedEntryCallsTest {
     release(); // The id is known by its form.
     String names =
         "if ifMatch If-None-Match only_if_absent unless absent etag expectedVersion version prevExist"
-            + " cas nx owner owned lease_id session ephemeral";
+            + " cas nx owner owned lease_id session ephemeral failIfExists requireAbsent holder";
     for (String name : (names + " heldBy").split(" ", -1)) {
       String value = name.equals("heldBy") ? id : "x";
       String field = "\"%s\":\"%s\"".formatted(name, value);

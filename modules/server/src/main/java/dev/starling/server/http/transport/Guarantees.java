@@ -12,13 +12,14 @@ public final class Guarantees {
           # An expiry, an acknowledgement or a wait.
           (ttl|expir).* | (ack|ack.?timeout|wait|at.?least)(.?ms)?
           # A condition, also as other stores name it.
-          | (x|only|put|set|create|update|remove|delete)?(if(?!ace|rame)|unless).* | when | where
+          | (x|only|put|set|add|insert|write|create|update|replace|remove|delete|fail|skip)?
+            (if(?!ace|rame)|unless).* | (only)?when | where | (assert|require).*
           | (pre)?cond(itions?|itional)? | (none)?match(es)? | etag.* | expect.* | compare.*
           | (must|not|mustnot)?(be)?(absent|present|exists?) | (no)?overwrite | createonly
           | keeplocal | cas | [nx]x | version | rev(ision)?
           | (prev|previous|old)(value|exists?|index|version|revision|etag)?
           # An owner.
-          | (owne[dr]|lease|guard|fenc).* | lock(id|name|token)? | session | ephemeral
+          | (owne[dr]|lease|guard|fenc).* | lock(id|name|token)? | holder | session | ephemeral
           """,
           Pattern.COMMENTS);
 
