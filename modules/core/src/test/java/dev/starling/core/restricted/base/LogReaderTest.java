@@ -148,7 +148,8 @@ class LogReaderTest {
           readers
               .get(who)
               .poll(
-                  new Slice(Slices.DEFAULT), true,
+                  new Slice(Slices.DEFAULT),
+                  true,
                   (key, lastStamp) -> {
                     copies.get(who).put(key.id(), store.getOrDefault(key.id(), 0L));
                     return random.nextInt(10) > 0;
@@ -192,7 +193,8 @@ class LogReaderTest {
         int[] room = {each == reader ? 2 : 1 + random.nextInt(3)};
         while (room[0] > 0 && each.isInTurn()) {
           each.poll(
-              new Slice(Slices.DEFAULT), true,
+              new Slice(Slices.DEFAULT),
+              true,
               (key, lastStamp) -> {
                 if (each == reader) {
                   since.remove(key.id());

@@ -87,7 +87,8 @@ final class Followers {
    *
    * @param author has written that value in vain. If it were told, it would do so again for ever
    */
-  void mark(OverlayKey key, @Nullable Value before, @Nullable Value after, @Nullable Follower author) {
+  void mark(
+      OverlayKey key, @Nullable Value before, @Nullable Value after, @Nullable Follower author) {
     if (!SharedKey.isShared(key)) {
       return;
     }
