@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,16 +49,19 @@ class CallbackThreadsTest {
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
-      return Swarm.builder()
-          .name("a@127.0.0.1")
-          .cookie("callbacks")
-          .epmdPort(Ports.free())
-          .quorum(Quorum.ONE)
-          .discoveryGrace(ofMillis(1))
-          .start();
+      return builder().start();
     } finally {
       thread.setContextClassLoader(before);
     }
+  }
+
+  private static SwarmBuilder builder() {
+    return Swarm.builder()
+        .name("a@127.0.0.1")
+        .cookie("callbacks")
+        .epmdPort(Ports.free())
+        .quorum(Quorum.ONE)
+        .discoveryGrace(ofMillis(1));
   }
 
   @AfterEach
@@ -121,20 +127,11 @@ class CallbackThreadsTest {
 
   @Test
   void aCallTimesOutWhileAllThreadsAreBusy() throws Exception {
-    CountDownLatch begun = new CountDownLatch(64);
     Semaphore go = new Semaphore(0);
-    for (int i = 0; i < 64; i++) {
-      var _ =
-          map.async()
-              .update(
-                  "k" + i,
-                  old -> {
-                    begun.countDown();
-                    go.acquireUninterruptibly();
-                    return 1;
-                  });
-    }
-    begun.await();
+    ExecutorService busy = Executors.newSingleThreadExecutor();
+    busy.execute(go::acquireUninterruptibly);
+    Swarm blocked = builder().listenerExecutor(busy).start();
+    SharedMap<String, Integer> map = blocked.map("m", String.class, Integer.class);
     try {
       CompletableFuture<Integer> late =
           map.async(ofMillis(50)).update("n", old -> 1).thenApply(it -> it).toCompletableFuture();
@@ -150,10 +147,14 @@ class CallbackThreadsTest {
           assertThrows(CompletionException.class, limited::join).getCause());
       // The timer withdraws the call after it has woken this thread. This read waits for that.
       assertEquals(Optional.empty(), map.getLatest("n"));
+      go.release();
+      busy.submit(() -> {}).get();
+      assertEquals(Optional.empty(), map.getLatest("n"));
     } finally {
-      go.release(64);
+      go.release();
+      blocked.close();
+      busy.close();
     }
-    assertEquals(Optional.empty(), map.getLatest("n"));
   }
 
   @Test
@@ -181,5 +182,57 @@ class CallbackThreadsTest {
     begun.await();
     go.release(threads);
     assertEquals(Set.of(List.of(application, "null")), seen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"call", "lock", "update"})
+  void exposedFunctionsThatWaitForTheNodeLeaveRoomForTheOneThatEndsTheirWait(String awaited)
+      throws Exception {
+    CompletableFuture<Value> end = new CompletableFuture<>();
+    CountDownLatch begun = new CountDownLatch(CALLBACKS);
+    Lease held = node.lock("l").acquire(ofMillis(10_000));
+    node.expose("t", "pending", (_, _) -> end);
+    node.expose(
+        "t",
+        "wait",
+        (_, _) -> {
+          begun.countDown();
+          switch (awaited) {
+            case "call" -> call("pending").join();
+            case "lock" -> {
+              var lock = node.lock("l").asLock();
+              lock.lock();
+              lock.unlock();
+            }
+            default -> map.update("k", _ -> end.thenApply(_ -> 1).join());
+          }
+          return end;
+        });
+    node.expose(
+        "t",
+        "end",
+        (_, _) -> {
+          end.complete(Value.NULL);
+          held.close();
+          return end;
+        });
+    List<CompletableFuture<Value>> calls = new ArrayList<>();
+    for (int i = 0; i < CALLBACKS; i++) {
+      calls.add(call("wait"));
+    }
+
+    try {
+      assertTrue(begun.await(10, TimeUnit.SECONDS), begun.getCount() + " have not begun");
+      call("end").get();
+      calls.forEach(call -> assertEquals(Value.NULL, call.join()));
+    } finally {
+      end.complete(Value.NULL);
+      held.close();
+    }
+  }
+
+  private CompletableFuture<Value> call(String function) {
+    return node.call(node.self().name(), "t", function, List.of(), ofMillis(20_000))
+        .toCompletableFuture();
   }
 }

@@ -36,6 +36,9 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     void handOut(CompletableFuture<?> future);
   }
 
+  /** If it is bound, it runs before its thread may wait for such a future. */
+  public static final ScopedValue<Runnable> BEFORE_WAIT = ScopedValue.newInstance();
+
   private final Executor executor;
 
   /**
@@ -81,6 +84,7 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     if (executor instanceof Driver driver && !isDone()) {
       driver.handOut(this);
     }
+    announceWait(); // A wait for a combination of copies, as with allOf, tells nobody.
     return isDone() ? this : new AsyncCopy<>(this);
   }
 
@@ -121,7 +125,15 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     return this;
   }
 
+  /** See {@link #BEFORE_WAIT}. */
+  protected final void announceWait() {
+    if (!isDone() && BEFORE_WAIT.isBound()) {
+      BEFORE_WAIT.get().run();
+    }
+  }
+
   private boolean drive(long timeoutNanos) {
+    announceWait();
     return executor instanceof Driver driver && !isDone() && driver.drive(this, timeoutNanos);
   }
 

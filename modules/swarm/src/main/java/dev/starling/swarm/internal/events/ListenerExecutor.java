@@ -24,6 +24,9 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   /** Other nodes decide how many calls arrive, so their functions alone have a limit. */
   static final int MAX_FUNCTIONS = 64;
 
+  /** So many further functions can run, if they have waited for the node. */
+  static final int SPARE_FUNCTIONS = 1_024;
+
   private final @Nullable Executor userExecutor;
   private final TaskPool pool;
   private final Executor functions;
@@ -41,7 +44,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   ListenerExecutor(@Nullable Executor userExecutor, TaskPool pool) {
     this.userExecutor = userExecutor;
     this.pool = pool;
-    this.functions = new BoundedExecutor(pool, MAX_FUNCTIONS);
+    this.functions = new FunctionExecutor(pool, MAX_FUNCTIONS, SPARE_FUNCTIONS);
   }
 
   /** Runs a listener, a handler, or a function that depends on a completion stage. */

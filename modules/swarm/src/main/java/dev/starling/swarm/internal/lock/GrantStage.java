@@ -71,6 +71,7 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
     if (isDone() || !grant.isOpen()) {
       return super.toCompletableFuture();
     }
+    announceWait();
     GrantStage<T> copy = add(new GrantStage<>(grant, this));
     var unused = watch().whenCompleteAsync((none, failure) -> copy.catchUp(), grant.callbacks);
     return copy;

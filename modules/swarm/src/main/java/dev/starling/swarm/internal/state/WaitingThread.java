@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.atomic.client.AtomicCall.Mode;
+import dev.starling.erldist.callback.OffloadedFuture;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,7 +17,12 @@ final class WaitingThread implements Executor {
   final Mode mode = Thread.currentThread().isInterrupted() ? Mode.BRIEF : Mode.USUAL;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
+  private volatile CompletableFuture<Boolean> news = newSignal();
+
+  /** Of this type, so that an exposed function that waits for it leaves room for another. */
+  private static CompletableFuture<Boolean> newSignal() {
+    return new OffloadedFuture<>(Runnable::run);
+  }
 
   @Override
   public void execute(Runnable task) {
@@ -42,7 +48,7 @@ final class WaitingThread implements Executor {
       if (task != null) {
         task.run();
       } else if (news.isDone()) {
-        news = new CompletableFuture<>(); // What came before is seen in the next round.
+        news = newSignal(); // What came before is seen in the next round.
       } else if (call.data.locks().canAwait(news)) {
         awaitNews(call);
       } else {

@@ -24,6 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ListenerExecutorTest {
   private final EventExecutor loop = new DefaultEventExecutor();
@@ -174,16 +176,18 @@ class ListenerExecutorTest {
     executor.close();
   }
 
-  @Test
-  void aLimitedNumberOfFunctionsRunsAtOnceAndDelaysNoOtherTasks() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLimitedNumberOfFunctionsRunsAtOnceAndDelaysNoOtherTasks(boolean waitForNode) throws Exception {
     ListenerExecutor executor = new ListenerExecutor(null, "a@127.0.0.1", loop);
+    int limit = ListenerExecutor.MAX_FUNCTIONS + (waitForNode ? ListenerExecutor.SPARE_FUNCTIONS : 0);
     AtomicInteger running = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
-    CountDownLatch blocked = new CountDownLatch(ListenerExecutor.MAX_FUNCTIONS);
-    CountDownLatch ended = new CountDownLatch(1_000);
-    CompletableFuture<Void> release = new CompletableFuture<>();
+    CountDownLatch blocked = new CountDownLatch(limit);
+    CountDownLatch ended = new CountDownLatch(2_000);
+    CompletableFuture<Void> release = waitForNode ? new OffloadedFuture<>(executor) : new CompletableFuture<>();
 
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < 2_000; i++) {
       executor.executeFunction(() -> {
         most.accumulateAndGet(running.incrementAndGet(), Math::max);
         blocked.countDown();
@@ -196,7 +200,7 @@ class ListenerExecutorTest {
     executor.execute(() -> executor.execute(() -> release.complete(null)));
 
     assertTrue(ended.await(30, TimeUnit.SECONDS));
-    assertEquals(ListenerExecutor.MAX_FUNCTIONS, most.get());
+    assertEquals(limit, most.get());
     executor.close();
   }
 
