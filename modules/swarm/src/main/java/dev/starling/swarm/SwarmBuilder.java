@@ -720,7 +720,8 @@ public final class SwarmBuilder {
   /**
    * Runs listeners, message handlers, exposed functions, and functions that depend on completion
    * stages. Default: daemon threads of the swarm, as many as are busy: 64 platform threads, then
-   * virtual ones. They run 64 exposed functions at a time, and up to 1,024 more that have waited for a stage or a call of this node.
+   * virtual ones. They run 64 exposed functions at a time, and up to 1,024 more that have waited
+   * for a stage or a call of this node.
    */
   public SwarmBuilder listenerExecutor(Executor executor) {
     this.listenerExecutor = Objects.requireNonNull(executor);

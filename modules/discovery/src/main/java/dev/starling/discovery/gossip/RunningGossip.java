@@ -1,8 +1,5 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Accepted;
-import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Reading;
-import dev.starling.discovery.gossip.AuthenticatedHeartbeats.Refused;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.Throttle;
@@ -10,14 +7,12 @@ import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
-import dev.starling.swarm.internal.host.CookieSource;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.channels.Selector;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,8 +60,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final Gossip gossip;
   private final DiscoveryContext context;
   private final RandomGenerator random;
-  private final @Nullable SealedHeartbeat encryption;
-  private final @Nullable AuthenticatedHeartbeats authentication;
+  private final HeartbeatFormat format;
   private final Selector selector;
   private final Thread thread = Daemons.create("starling-gossip", this::run);
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
@@ -90,32 +84,20 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
 
   private volatile boolean closed;
 
-  private RunningGossip(Gossip gossip, DiscoveryContext context, Selector selector) {
+  private RunningGossip(
+      Gossip gossip, DiscoveryContext context, HeartbeatFormat format, Selector selector) {
     this.gossip = gossip;
     this.context = context;
     this.random = gossip.newRandom();
-    String secret = gossip.secret();
-    this.encryption = secret == null || gossip.authenticated() ? null : new SealedHeartbeat(secret);
-    this.authentication =
-        gossip.authenticated() ? new AuthenticatedHeartbeats(this::secrets) : null;
+    this.format = format;
     this.selector = selector;
   }
 
-  private List<byte[]> secrets() {
-    String secret = gossip.secret();
-    return secret == null
-        ? ((CookieSource) context).cookiesInUtf8()
-        : List.of(secret.getBytes(StandardCharsets.UTF_8));
-  }
-
   static RunningGossip start(Gossip gossip, DiscoveryContext context) throws DiscoveryException {
-    if (gossip.authenticated() && gossip.secret() == null && !(context instanceof CookieSource)) {
-      throw new DiscoveryException(
-          "authenticated gossip needs a secret, or the context that the node has passed");
-    }
+    HeartbeatFormat format = new HeartbeatFormat(gossip, context);
     try {
       Selector selector = Selector.open();
-      RunningGossip running = new RunningGossip(gossip, context, selector);
+      RunningGossip running = new RunningGossip(gossip, context, format, selector);
       try {
         running.currentSocket();
       } catch (DiscoveryException e) {
@@ -182,7 +164,9 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       GossipSocket current = currentSocket();
       if (!context.isLeaf() && pace.trySend(lastHeartbeatNanos, nowNanos)) {
         lastHeartbeatNanos = nowNanos;
-        announce(current, nowNanos);
+        // The first copy lets running BEAM nodes dial at once. Later ones go out only beside them.
+        boolean besideBeam = nowNanos - lastBeamNanos < SightingFilter.VALIDITY.toNanos();
+        format.send(current, besideBeam || count(GossipCount.SENT) == 0);
         increment(GossipCount.SENT);
       }
       report(
@@ -197,25 +181,6 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       closeSocket();
       report("cannot send heartbeats, trying again: " + Causes.describe(e));
     }
-  }
-
-  /** The first copy lets running BEAM nodes dial at once. Later ones are sent only beside them. */
-  private void announce(GossipSocket on, long nowNanos) throws IOException {
-    String node = context.localNode();
-    if (authentication != null) {
-      on.send(authentication.seal(node, System.currentTimeMillis()));
-      return;
-    }
-    byte[] proof = HeartbeatProof.create(context, on.sourceAddresses());
-    on.send(encrypted(new Heartbeat(node, proof).encode()));
-    if (count(GossipCount.SENT) == 0
-        || nowNanos - lastBeamNanos < SightingFilter.VALIDITY.toNanos()) {
-      on.send(encrypted(Heartbeat.copyForBeam(node)));
-    }
-  }
-
-  private byte[] encrypted(byte[] plain) {
-    return encryption == null ? plain : encryption.encrypt(plain);
   }
 
   /** Returns the socket. Reopens it if it is closed or the network interfaces have changed. */
@@ -265,24 +230,17 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       increment(GossipCount.WRONG_INTERFACE);
       return;
     }
-    if (authentication != null) {
-      handleAuthenticated(
-          datagram, authentication.read(datagram.bytes, System.currentTimeMillis()));
-      return;
-    }
-    byte[] plain = datagram.bytes;
-    if (encryption != null) {
-      byte[] opened = encryption.decrypt(plain);
-      if (opened == null || !Heartbeat.hasPrefix(opened)) {
+    switch (format.open(datagram, useless)) {
+      case HeartbeatFormat.Plain plain -> handleOpened(datagram, plain.bytes());
+      case HeartbeatFormat.Foreign foreign -> {
         increment(GossipCount.WRONG_SECRET);
-        reportUnreadable(datagram);
-        return;
+        reportOnce(foreign.cause());
       }
-      plain = opened;
+      case HeartbeatFormat.Repeat _ -> {}
     }
-    if (Heartbeat.isCopyForBeam(plain)) {
-      return;
-    }
+  }
+
+  private void handleOpened(GossipSocket.Received datagram, byte[] plain) {
     long nowNanos = System.nanoTime();
     if (repeated.canSkip(plain, nowNanos)) {
       countHeard(plain, nowNanos);
@@ -294,27 +252,11 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     }
   }
 
-  private void handleAuthenticated(GossipSocket.Received datagram, Reading reading) {
-    switch (reading) {
-      case Accepted(String node) ->
-          handlePlain(datagram, new Heartbeat(node, new byte[0]).encode(), System.nanoTime());
-      case Refused.NOT_AUTHENTIC -> {
-        increment(GossipCount.WRONG_SECRET);
-        reportOnce(useless.notAuthentic(datagram.source, datagram.bytes));
-      }
-      case Refused.OTHER_TIME -> {
-        increment(GossipCount.WRONG_SECRET);
-        reportOnce(useless.otherTime(datagram.source));
-      }
-      case Refused.REPEATED -> {}
-    }
-  }
-
   private void handlePlain(GossipSocket.Received datagram, byte[] plain, long nowNanos) {
     Heartbeat heartbeat = Heartbeat.decode(plain);
     if (heartbeat == null) {
       increment(GossipCount.MALFORMED);
-      reportUnreadable(datagram);
+      reportOnce(useless.unreadable(datagram.source, datagram.bytes, gossip.secret() != null));
       return;
     }
     String node = heartbeat.node;
@@ -329,26 +271,22 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     } else if (heartbeat.proof.length > 0) {
       boolean isSource = HeartbeatProof.includes(heartbeat, datagram.source);
       handleHeartbeat(plain, node, isSource ? datagram.source : null, nowNanos);
-    } else if (authentication != null) {
+    } else if (gossip.authenticated()) {
       // Anybody can pass such a heartbeat on, so its source is not where to dial.
       handleHeartbeat(plain, node, null, nowNanos);
     } else {
-      lastBeamNanos = nowNanos;
-      if (encryption == null) {
-        handleUnproven(node);
-      } else {
-        handleHeartbeat(plain, node, datagram.source, nowNanos);
-      }
+      handleUnproven(node, nowNanos);
     }
   }
 
   /**
    * Answers a BEAM node with a heartbeat, so that it connects to this one. To dial a node that has
-   * proven nothing would let anybody use this node to answer the challenges of others.
+   * proven nothing would let anybody use this node to answer the challenges of others. A secret
+   * proves nothing, since anybody can repeat an encrypted datagram.
    */
-  private void handleUnproven(String node) {
+  private void handleUnproven(String node, long nowNanos) {
     increment(GossipCount.UNPROVEN);
-    long nowNanos = System.nanoTime();
+    lastBeamNanos = nowNanos;
     Long answeredNanos = answered.get(node);
     if (answeredNanos == null || nowNanos - answeredNanos >= SightingFilter.VALIDITY.toNanos()) {
       answered.put(node, nowNanos);
@@ -396,10 +334,6 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
                   + " when its next heartbeat arrives, for example "
                   + node));
     }
-  }
-
-  private void reportUnreadable(GossipSocket.Received datagram) {
-    reportOnce(useless.unreadable(datagram.source, datagram.bytes, encryption != null));
   }
 
   private void reportOnce(@Nullable String cause) {

@@ -103,6 +103,21 @@ class GossipTest {
   }
 
   @Test
+  void aHeartbeatWithTheSecretButWithoutAProofIsOnlyAnswered() throws Exception {
+    GossipRecorder a = new GossipRecorder("a@127.0.0.1");
+    RunningGossip gossip = start(gossip().secret("s3cret"), a);
+    byte[] plain = new Heartbeat("beam@127.0.0.1", new byte[0]).encode();
+    try (DatagramSocket socket = socket()) {
+      send(socket, new SealedHeartbeat("s3cret").encrypt(plain));
+    }
+    GossipRecorder.until(
+        "the heartbeat is handled",
+        () -> gossip.count(GossipCount.UNPROVEN) > 0 || !a.found().isEmpty());
+
+    assertEquals(Set.of(), a.found().keySet());
+  }
+
+  @Test
   void ignoresHeartbeatsWithAnotherSecretOrNone() throws Exception {
     GossipRecorder sealed = new GossipRecorder("sealed@127.0.0.1");
     GossipRecorder plain = new GossipRecorder("plain@127.0.0.1");

@@ -77,8 +77,7 @@ class GossipBeamTest {
               + " Padded = <<Plain/binary, (binary:copy(<<Pad>>, Pad))/binary>>,"
               + " IV = crypto:strong_rand_bytes(16)");
       send("[IV, crypto:crypto_one_time(aes_256_cbc, Key, IV, Padded, true)]");
-      Await.until(
-          "the heartbeat of the Erlang node arrives", BOUND, () -> listener.found.contains(BEAM));
+      Await.until("the heartbeat is counted", BOUND, () -> gossip.count(GossipCount.UNPROVEN) > 0);
       assertEquals(
           "'" + OURS + "'",
           nextHeartbeat(
@@ -86,6 +85,7 @@ class GossipBeamTest {
                   + " D = crypto:crypto_one_time(aes_256_cbc, Key, V, C, false),"
                   + " binary:part(D, 0, byte_size(D) - binary:last(D)) end"));
       assertEquals(0, gossip.count(GossipCount.WRONG_SECRET));
+      assertEquals(Set.of(), listener.found, "only the Erlang node dials");
       assertEquals(Set.of(), listener.failures);
     }
   }

@@ -178,14 +178,17 @@ class ListenerExecutorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aLimitedNumberOfFunctionsRunsAtOnceAndDelaysNoOtherTasks(boolean waitForNode) throws Exception {
+  void aLimitedNumberOfFunctionsRunsAtOnceAndDelaysNoOtherTasks(boolean waitForNode)
+      throws Exception {
     ListenerExecutor executor = new ListenerExecutor(null, "a@127.0.0.1", loop);
-    int limit = ListenerExecutor.MAX_FUNCTIONS + (waitForNode ? ListenerExecutor.SPARE_FUNCTIONS : 0);
+    int limit =
+        ListenerExecutor.MAX_FUNCTIONS + (waitForNode ? ListenerExecutor.SPARE_FUNCTIONS : 0);
     AtomicInteger running = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     CountDownLatch blocked = new CountDownLatch(limit);
     CountDownLatch ended = new CountDownLatch(2_000);
-    CompletableFuture<Void> release = waitForNode ? new OffloadedFuture<>(executor) : new CompletableFuture<>();
+    CompletableFuture<Void> release =
+        waitForNode ? new OffloadedFuture<>(executor) : new CompletableFuture<>();
 
     for (int i = 0; i < 2_000; i++) {
       executor.executeFunction(() -> {
