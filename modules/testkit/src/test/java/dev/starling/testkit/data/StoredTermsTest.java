@@ -102,6 +102,37 @@ class StoredTermsTest {
   }
 
   @Test
+  void aRestartWithWhatOthersHaveSentIsNoReturnOfThatDisk() {
+    crashWithLateWrites(1);
+    worldOf(swarm).disks().lose("a");
+    swarm.start("a");
+    swarm.advance(ofSeconds(10));
+    swarm.kill("a");
+    swarm.start("a");
+    swarm.advance(ofSeconds(10));
+    assertRefused("so start truck, or wait for 9 min");
+
+    swarm.start("truck");
+    swarm.advance(ofSeconds(10));
+
+    assertSettlesWith(Map.of(), List.of("a", "b", "c", "truck"));
+  }
+
+  @Test
+  void afterALongStopOfAllNodesTheOldLeaderNeedNotStartFirst() {
+    crashWithLateWrites(1);
+    swarm.kill("b");
+    swarm.kill("c");
+    swarm.advance(ofMinutes(30));
+    swarm.start("b", "c");
+    swarm.advance(ofSeconds(30));
+
+    swarm.start("a");
+
+    assertSettlesWith(Map.of(), VOTERS);
+  }
+
+  @Test
   void theWaitEndsAfterForgetAfterWhoeverLeads() {
     Duration end = swarm.elapsed().plusMinutes(10);
     crashWithLateWrites(1);

@@ -5,6 +5,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
@@ -32,7 +33,7 @@ public final class StoredTerms {
   enum Note {
     /** When leaders began to wait for it, in milliseconds of the swarm's time. */
     SINCE,
-    /** Its last change, as its own disk has it. */
+    /** Its last change, as its own disk has it; the highest count if that disk is gone. */
     LAST;
 
     OverlayKey keyFor(Replica writer) {
@@ -56,6 +57,7 @@ public final class StoredTerms {
   private List<Term> terms = List.of();
   private List<Replica> openWriters = List.of();
   private long termChanges = -1;
+  private OptionalLong startNanos = OptionalLong.empty();
 
   public StoredTerms(StampedWrites store) {
     this.store = store;
@@ -116,14 +118,33 @@ public final class StoredTerms {
   }
 
   /**
-   * Returns the notes with which a node vouches for the open terms of its earlier processes. Only
-   * valid while the store has nothing but what the own disk had.
+   * Notes what this node knows of the open terms of its earlier processes. Called after each input.
+   * At the first, the store has only what the own disk had. A term that arrives later is noted too,
+   * or the next process would take the copy for the original.
    */
-  public List<Item> notesOfOwnDisk() {
-    return openWriters().stream()
-        .filter(it -> it.node().equals(store.self().node()) && note(Note.LAST, it).isEmpty())
-        .map(it -> Note.LAST.about(it, store.staged().vector().get(it)))
-        .toList();
+  public void noteOwnTerms(Now now, boolean mayWrite) {
+    boolean isOwnDisk = startNanos.isEmpty();
+    if (isOwnDisk) {
+      startNanos = OptionalLong.of(now.nanos());
+    }
+    for (Replica writer : openWriters()) {
+      if (mayWrite
+          && isEarlierProcess(writer)
+          && note(Note.LAST, writer).isEmpty()
+          && store.refusal(now) == null) {
+        long last = isOwnDisk ? store.staged().vector().get(writer) : MessageCheck.MAX_COUNT;
+        store.write(now, Note.LAST.about(writer, last), false, WriteCallback.IGNORED);
+      }
+    }
+  }
+
+  private boolean isEarlierProcess(Replica writer) {
+    return writer.node().equals(store.self().node()) && !writer.equals(store.self());
+  }
+
+  /** Returns for how long this process has run. */
+  long runMillis(Now now) {
+    return (now.nanos() - startNanos.orElse(now.nanos())) / 1_000_000;
   }
 
   long highestEpoch(Now now) {

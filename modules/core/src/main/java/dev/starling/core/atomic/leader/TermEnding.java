@@ -110,11 +110,15 @@ final class TermEnding {
             && copies.writers().stream().allMatch(survey::isCaughtUpWith));
   }
 
-  /** A beginning that a wrong clock has put into the future does not prolong this leader's wait. */
+  /**
+   * A beginning that a wrong clock has put into the future does not prolong this leader's wait. The
+   * time may have passed while all nodes were off, so a new process waits for a tenth of it.
+   */
   private long leftMillis(Now now, Replica writer) {
     OptionalLong since = terms.note(Note.SINCE, writer);
     long storedMillis = since.isEmpty() ? 0 : swarmMillis(now) - since.getAsLong();
-    return waitMillis - Math.max(storedMillis, (now.nanos() - begunNanos) / 1_000_000);
+    long waitedMillis = Math.max(storedMillis, (now.nanos() - begunNanos) / 1_000_000);
+    return Math.max(waitMillis - waitedMillis, waitMillis / 10 - terms.runMillis(now));
   }
 
   private long swarmMillis(Now now) {
