@@ -116,9 +116,6 @@ public final class LinkScheduler implements Protocol, Links {
     }
     remove(peer.node());
     LinkWriter writer = transport.writer(peer.node(), peer.format());
-    if (peer.format() == Format.BUNDLES) {
-      writer.shortenFrames();
-    }
     Link link =
         new Link(now, peer, writer, transport.tap(peer.node()), shared, readings.add(peer.node()));
     links.put(peer.node(), link);

@@ -68,7 +68,4 @@ public interface LinkWriter {
 
   /** Sets whether a slow link compresses the {@linkplain Lane#isControl control lanes}, too. */
   default void setCompressingControl(boolean compressing) {}
-
-  /** The peer reads bundles that do not repeat the control message of Erlang's protocol. */
-  default void shortenFrames() {}
 }

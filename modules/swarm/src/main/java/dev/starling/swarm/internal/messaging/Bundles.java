@@ -153,6 +153,7 @@ public final class Bundles {
               ? new BundleReader(maxMessageBytes, Doorkeeper.MAX_UNFINISHED_BYTES, ofRestricted)
               : new BundleReader(maxMessageBytes, unfinished);
       this.terms = new TermWriter(senders, peer, false);
+      terms.shortenFrames();
       LocalProcess sender = senders.of(Lane.SIGNAL); // It has sent the hello.
       this.writer =
           new BundleWriter(
@@ -226,11 +227,6 @@ public final class Bundles {
     @Override
     public void setCompressingControl(boolean compressing) {
       writer.setCompressingControl(compressing);
-    }
-
-    @Override
-    public void shortenFrames() {
-      terms.shortenFrames();
     }
 
     @Override

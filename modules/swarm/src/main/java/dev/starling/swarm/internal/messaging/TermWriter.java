@@ -159,8 +159,8 @@ final class TermWriter implements LinkWriter {
     return connection == null ? 0 : connection.committedBytes();
   }
 
-  @Override
-  public void shortenFrames() {
+  /** From now on, bundles do not repeat the control message of Erlang's protocol. */
+  void shortenFrames() {
     if (connection instanceof PacedConnection paced) {
       paced.shortenBinaries(senders.of(Lane.SIGNAL).pid());
     }
