@@ -11,6 +11,7 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.lang.management.ManagementFactory;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -313,13 +314,17 @@ final class LockBenchmark {
     return client;
   }
 
-  private static String leaderOf(String zooKeepers) throws Exception {
+  static String leaderOf(String zooKeepers) throws Exception {
     for (long end = System.nanoTime() + PATIENCE.toNanos(); System.nanoTime() - end < 0; ) {
       for (String server : zooKeepers.split(",", -1)) {
         int port = Integer.parseInt(server.substring(server.lastIndexOf(':') + 1));
-        if (FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr")
-            .contains("Mode: leader")) {
-          return server;
+        try {
+          if (FourLetterWordMain.send4LetterWord("127.0.0.1", port, "srvr")
+              .contains("Mode: leader")) {
+            return server;
+          }
+        } catch (ConnectException _) {
+          // Its JVM is still starting.
         }
       }
       Thread.sleep(100);
