@@ -34,10 +34,10 @@ final class BatchWeight {
     this.store = store;
   }
 
-  /** Adds a delta of that size. Its entries count as equally large. */
-  void add(Delta<OverlayKey, Value.Dictionary> delta, long deltaBytes) {
+  /** Adds the entries of a delta, each with its own size. */
+  void add(Delta<OverlayKey, Value.Dictionary> delta) {
     for (Delta.Entry<OverlayKey, Value.Dictionary> entry : delta.entries()) {
-      long share = deltaBytes / delta.entries().size();
+      long share = DeltaLog.size(entry);
       Weight weight = new Weight(share, isCurrent(entry) ? 0 : share);
       Weight replaced = weights.put(entry.key(), weight);
       bytes += weight.bytes() - (replaced == null ? 0 : replaced.bytes());

@@ -253,7 +253,7 @@ public final class DeltaLog {
         // Weighing takes time, and most batches fit without it.
         if (size > 0 && size + next.bytes > maxBatchBytes) {
           for (; weighed < deltas.size(); weighed++) {
-            weight.add(deltas.get(weighed).delta, deltas.get(weighed).bytes);
+            weight.add(deltas.get(weighed).delta);
           }
           if (weight.endsBefore(next.delta, next.bytes, maxBatchBytes)) {
             return new Batch(combine(deltas), true, false, weight.isMostlyOutdated(), size);
