@@ -100,7 +100,7 @@ class AdmissionTest {
     bench.receive(MEMBER, roles);
     bench.receive(READER, roles);
     bench.receive(
-        READER, new VoteMessage.Request(9, 1, 1, true, 0, null, VoteMessage.Verdict.NONE));
+        READER, new VoteMessage.Request(9, 1, 1, true, 0, null, VoteMessage.Verdict.NONE, false));
     bench.advanceWithAnswers(Duration.ofSeconds(20), READER, MEMBER);
 
     assertNotNull(bench.core.topology().commander());

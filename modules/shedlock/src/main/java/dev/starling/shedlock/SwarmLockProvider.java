@@ -27,7 +27,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 public final class SwarmLockProvider implements ExtensibleLockProvider, AutoCloseable {
   private static final Logger LOG = System.getLogger("dev.starling.shedlock");
 
-  /** How long after the start a request waits for the first commander. */
+  /** How long after the start a request waits for the first leader. */
   private static final Duration FIRST_ELECTION = Duration.ofSeconds(30);
 
   /** An answer that takes no longer is never too late. */
@@ -78,9 +78,7 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
   public Optional<SimpleLock> lock(LockConfiguration lock) {
     long askedNanos = System.nanoTime();
     try {
-      var unused =
-          firstElection.await(
-              FIRST_ELECTION.toNanos() - (askedNanos - createdNanos), TimeUnit.NANOSECONDS);
+      awaitFirstLeader();
       Optional<Lease> lease =
           swarm.lock(lock.getName()).atMost(atMost(lock)).atLeast(atLeast(lock)).tryAcquire();
       if (lease.isPresent() && isTooLate(lock, askedNanos)) {
@@ -103,16 +101,26 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
   }
 
   /**
+   * No event tells of a leader that grants locks and does not command yet, so this looks for one.
+   */
+  private void awaitFirstLeader() throws InterruptedException {
+    while (HostedNode.leaderOf(swarm).isEmpty()
+        && System.nanoTime() - createdNanos < FIRST_ELECTION.toNanos()) {
+      if (firstElection.await(50, TimeUnit.MILLISECONDS)) {
+        return;
+      }
+    }
+  }
+
+  /**
    * Returns whether another instance can have held the lock for its minimum time while this request
-   * was under way. The time before the commander's election does not count: then all have waited.
+   * was under way. The time before the leader's election does not count: then all have waited.
    */
   private boolean isTooLate(LockConfiguration lock, long askedNanos) {
     Duration waited = Duration.ofNanos(System.nanoTime() - askedNanos);
     // The number of a term is the wall clock at its election, or higher.
     Duration commanded =
-        swarm
-            .topology()
-            .commander()
+        HostedNode.leaderOf(swarm)
             .map(each -> Duration.ofMillis(System.currentTimeMillis() - each.token().term()))
             .orElse(waited);
     Duration allowed = max(atLeast(lock), PROMPT);

@@ -575,9 +575,10 @@ public final class SwarmBuilder {
 
   /**
    * How long a commander counts on a vote, or on a lease in the {@linkplain #leases store}: 100 ms
-   * to 1 h. After a crash nobody commands for about 1.1 times as long; a commander that stands
-   * still for longer loses its term. Nodes may have different values. Has no effect without a
-   * quorum or a store. Default: {@link #suspectAfter}.
+   * to 1 h. After a crash nobody commands for about 1.1 times as long, and after a silent one,
+   * calls and locks wait, too. A commander that stands still for longer loses its term. Nodes may
+   * have different values. Has no effect without a quorum or a store. Default: {@link
+   * #suspectAfter}.
    */
   public SwarmBuilder lease(Duration lease) {
     if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(LONGEST_WAIT) > 0) {

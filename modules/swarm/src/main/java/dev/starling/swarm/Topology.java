@@ -45,7 +45,8 @@ public interface Topology {
    * Returns the current commander as seen by this node, or empty if there is none. Its {@linkplain
    * Commander#token fencing token} is higher than that of any earlier commander, so that a resource
    * can reject requests of a commander that was replaced. With a quorum of 1, each partition has
-   * its own commander.
+   * its own commander. After a crash, locks and atomic calls work again some seconds before there
+   * is a commander.
    */
   Optional<Commander> commander();
 

@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
@@ -69,6 +70,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   @Override
   public TopologySnapshot topology() {
     return process.core().topology().snapshot(process.now());
+  }
+
+  @Override
+  public @Nullable Commander leader() {
+    return process.core().topology().leader();
   }
 
   @Override

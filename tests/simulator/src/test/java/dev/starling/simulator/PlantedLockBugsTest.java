@@ -26,7 +26,7 @@ class PlantedLockBugsTest {
         0, "lock/server/LockServer", "Action.RELEASE ? entry.minMillis() : 0", "null ? 1 : 0"),
 
     /** A new commander counts leases from their last stored change. */
-    RENEWALS_FORGOTTEN(5, "lock/table/Replication", "table.renew(now, entry)", "{}"),
+    RENEWALS_FORGOTTEN(5, "lock/table/Replication", "table.renew(now, entry, waitMillis)", "{}"),
 
     /** The holder takes its clock for as fast as the commander's. */
     NO_MARGIN(6, "lock/table/LockTable", "return millis * 10 / 11;", "return millis;"),

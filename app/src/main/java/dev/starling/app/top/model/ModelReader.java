@@ -120,6 +120,7 @@ public final class ModelReader {
         optional(topology, "commander"),
         term.isNull() || term.isMissingNode() ? null : term.asLong(0),
         optional(topology, "token"),
+        optional(voters, "leader"),
         quorum.path("size").asInt(0),
         quorum.path("have").asInt(0),
         quorum.path("met").asBoolean(false),

@@ -45,6 +45,10 @@ final class Bars {
     int x = 0;
     if (command.commander() == null) {
       x = canvas.put(x, y, "no commander", Style.of(Color.YELLOW).inBold());
+      if (command.leader() != null) {
+        String why = ": " + Text.fit(command.leader(), 60) + " leads, and waits for the last lease";
+        x = canvas.put(x, y, why, Style.PLAIN);
+      }
     } else {
       x = canvas.put(x, y, StatusText.COMMANDER, Style.of(Color.YELLOW).inBold());
       x = canvas.put(x + 1, y, Text.fit(command.commander(), 60), Style.BOLD);

@@ -20,8 +20,8 @@ import org.apache.zookeeper.ZooKeeper;
 
 /**
  * Measures for how long three servers with default settings confirm no atomic write after their
- * leader is killed. Each sample has new servers. The arguments are the number of samples, and
- * the seconds for which the servers of each take writes before the kill.
+ * leader is killed. Each sample has new servers. The arguments are the number of samples, and the
+ * seconds for which the servers of each take writes before the kill.
  */
 final class FailoverBenchmark {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -123,7 +123,7 @@ public final class Arrival {
       case PROPOSALS -> {
         unsettled.removeIf(each -> !overlay.copies().atomicEntries().hasProposal(each));
         // Nodes must be able to start one by one, so this one waits only beside a majority.
-        yield !unsettled.isEmpty() && (topology.commander() != null || own.reachesQuorum());
+        yield !unsettled.isEmpty() && (topology.leader() != null || own.reachesQuorum());
       }
       case DONE -> false;
     };
@@ -158,7 +158,7 @@ public final class Arrival {
   }
 
   private boolean lacksVoters() {
-    return topology.commander() == null
+    return topology.leader() == null
         && topology.voterNames().isEmpty()
         && topology.announcedVoterNames().isEmpty()
         && topology.needsVoters(_ -> true);

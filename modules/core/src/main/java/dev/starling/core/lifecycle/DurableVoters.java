@@ -107,7 +107,7 @@ public final class DurableVoters implements PeerListener, Timed {
     if (election.usesSeats() || !voters.isEmpty()) {
       return voters.contains(node);
     }
-    return election.commander() != null
+    return election.leader() != null
         && peers.may(node, Right.WRITE)
         && (needNoDisk || election.mayCommand(node));
   }

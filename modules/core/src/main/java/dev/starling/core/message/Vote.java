@@ -33,6 +33,14 @@ public record Vote(
     return new Vote(term, node, incarnation, leaseMillis, otherVoter, otherVoters);
   }
 
+  /**
+   * Returns whether the candidate has won, and this vote has its set. Then no set that is older,
+   * and may lack that node, can elect anybody with the help of this voter.
+   */
+  public boolean hasSetOfItsTerm() {
+    return voters != null && voters.term() == term;
+  }
+
   /** Returns whether both are votes for the same process in the same term. */
   public boolean isForSame(Vote other) {
     return term == other.term && node.equals(other.node) && incarnation == other.incarnation;

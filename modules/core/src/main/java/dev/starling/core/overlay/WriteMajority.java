@@ -129,7 +129,7 @@ public final class WriteMajority implements PeerListener, Majority {
     Voters states = elected.voters();
     return isReached(voters, withSelf, has)
         && (isReached(voters, withSelf, node -> has.test(node) && !isMissing(states, node))
-            || !(elected.commands() || holdsLease.test(now)));
+            || !(elected.leads() || holdsLease.test(now)));
   }
 
   private List<String> voters(ElectionView elected) {

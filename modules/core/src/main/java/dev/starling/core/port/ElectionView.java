@@ -9,8 +9,8 @@ import java.util.function.Predicate;
  * Supplier} of this view.
  */
 public interface ElectionView {
-  /** Returns whether this node is the commander. */
-  boolean commands();
+  /** Returns whether this node is the commander, or has won a term and waits to become it. */
+  boolean leads();
 
   /** Returns whether this node takes part in votes. */
   boolean votes();

@@ -103,7 +103,7 @@ final class DataQuorum {
     if (observesDurableVoters()) {
       return false;
     }
-    Commander commander = mandate.commander();
+    Commander commander = mandate.leader();
     return mandate.hasVoters()
         || (commander != null && (mandate.isSelf(commander.node()) || has.test(commander.node())));
   }

@@ -191,7 +191,7 @@ public final class PendingReleases {
       return true;
     }
     Commander commander =
-        quorum.observesDurableVoters() ? mandate.commander() : link.commanderForSync();
+        quorum.observesDurableVoters() ? mandate.leader() : link.commanderForSync();
     if (commander != null
         && copies.isConfirmedBy(commander.node(), changes)
         && !release.isPatient(now)) {

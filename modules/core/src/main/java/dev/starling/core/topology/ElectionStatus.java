@@ -22,6 +22,16 @@ record ElectionStatus(
     @Nullable String unready,
     @Nullable String problem,
     boolean hopeless) {
+  /** Returns this status with the reason why the leader is not the commander yet. */
+  ElectionStatus whileWaiting(String leader) {
+    String why =
+        leader
+            + " leads, and commands once the lease of the last commander has run out. Locks and"
+            + " atomic calls work, but jobs wait";
+    Voters told = new Voters(voters.wanted(), voters.seats(), voters.version(), why);
+    return new ElectionStatus(quorum, present, safe, told, unready, problem, hopeless);
+  }
+
   /** Returns whether the swarm has voters, and this node cannot reach a majority of them. */
   boolean lacksMajority() {
     return !voters.seats().isEmpty() && present < quorum.size();

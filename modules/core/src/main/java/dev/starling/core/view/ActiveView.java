@@ -244,7 +244,7 @@ final class ActiveView implements Timed, DistantMembers {
     return demand.wantsAll()
         || overlay.awaitsManyAcks()
         || topology.votes()
-        || (overlay.awaitsConfirmations() && topology.commands());
+        || (overlay.awaitsConfirmations() && topology.leads());
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.List;
 /** The election of a node that neither commands nor votes. */
 public class NoElection implements ElectionView {
   @Override
-  public boolean commands() {
+  public boolean leads() {
     return false;
   }
 

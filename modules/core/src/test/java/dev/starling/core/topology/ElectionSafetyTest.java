@@ -45,7 +45,7 @@ class ElectionSafetyTest {
   void aCommanderCountsOnNoLongerALeaseThanTheVoterGrants() {
     SeatsBench bench = SeatsBench.candidate(SET, "a", LockKeeper.NONE);
     Request claim = bench.request();
-    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 500, 'a'));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 500, 'a', 0));
     assertTrue(bench.commands());
 
     bench.node.stall(Duration.ofMillis(500));
@@ -66,8 +66,8 @@ class ElectionSafetyTest {
   void aVoteForAnotherTermOrRequestDoesNotCount() {
     SeatsBench bench = SeatsBench.candidate(SET, "a", LockKeeper.NONE);
     Request claim = bench.request();
-    bench.node.receive("a", new VoteMessage.Granted(claim.term() - 1, claim.number(), 0, 'a'));
-    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number() + 1, 0, 'a'));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term() - 1, claim.number(), 0, 'a', 0));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number() + 1, 0, 'a', 0));
 
     assertFalse(bench.commands());
   }
@@ -109,7 +109,9 @@ class ElectionSafetyTest {
   void withoutSeatsACommanderThatFollowsALaterOneFreesItsVoters() {
     TopologyBench bench = commanderWithoutSeats();
     bench.receive(
-        "a", new Request(TERM, 1, TopologyBench.YOUNGER, true, 0, null, VoteMessage.Verdict.NONE));
+        "a",
+        new Request(
+            TERM, 1, TopologyBench.YOUNGER, true, 0, null, VoteMessage.Verdict.NONE, false));
 
     assertEquals(1, bench.sent(VoteMessage.TermReleased.class).size());
   }
@@ -119,7 +121,7 @@ class ElectionSafetyTest {
     bench.joinYounger("a");
     bench.advance(BOUND);
     Request claim = bench.sent(Request.class).get(0);
-    bench.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
+    bench.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0, 0));
     assertTrue(bench.topology.commands());
     return bench;
   }
@@ -298,7 +300,8 @@ class ElectionSafetyTest {
   private static VoteRule denial(TopologyBench bench, long term, boolean won) {
     bench.sent.clear();
     bench.receive(
-        "a", new Request(term, 1, TopologyBench.ELDER, won, 0, null, VoteMessage.Verdict.NONE));
+        "a",
+        new Request(term, 1, TopologyBench.ELDER, won, 0, null, VoteMessage.Verdict.NONE, false));
     return Objects.requireNonNull(bench.sent(VoteMessage.Denied.class).get(0).rule());
   }
 }

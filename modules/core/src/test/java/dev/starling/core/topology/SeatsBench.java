@@ -2,6 +2,7 @@ package dev.starling.core.topology;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.config.HealthConfig;
@@ -69,8 +70,8 @@ public final class SeatsBench {
   /** Returns a node that has met these younger nodes, and has asked for their votes. */
   static SeatsBench candidate(VoterSet voters, String others, LockKeeper locks) {
     SeatsBench bench = restarted(voters, locks);
-    others.chars().forEach(name -> bench.joinYounger(Character.toString(name), name));
     bench.node.advance(BOUND);
+    others.chars().forEach(name -> bench.joinYounger(Character.toString(name), name));
     assertTrue(!bench.request().won() && !bench.commands());
     return bench;
   }
@@ -114,8 +115,23 @@ public final class SeatsBench {
     report(name, 1, TopologyBench.YOUNGER, JoinState.FOUNDED, Profile.Stage.LEAVING);
   }
 
+  /** A younger node says whom it follows. */
+  void follow(String name, @Nullable Commander leader) {
+    report(name, 1, TopologyBench.YOUNGER, JoinState.FOUNDED, Profile.Stage.SERVING, leader);
+  }
+
   private void report(
       String name, long incarnation, long birth, JoinState standing, Profile.Stage stage) {
+    report(name, incarnation, birth, standing, stage, null);
+  }
+
+  private void report(
+      String name,
+      long incarnation,
+      long birth,
+      JoinState standing,
+      Profile.Stage stage,
+      @Nullable Commander leader) {
     Profile profile =
         new Profile(
             Profile.Mode.SEATS, wanted, memory(name), LEASE.toMillis(), true, stage, reported);
@@ -130,9 +146,10 @@ public final class SeatsBench {
             birth,
             VoteMemory.KEPT,
             null,
-            null,
-            List.of(),
-            profile));
+            leader,
+            leader == null ? List.of() : List.of(leader.node()),
+            profile,
+            false));
   }
 
   private long memory(String name) {
@@ -160,7 +177,14 @@ public final class SeatsBench {
     node.receive(
         from,
         new VoteMessage.Request(
-            term, number, from.charAt(0), won, LEASE.toMillis(), voters, VoteMessage.Verdict.NONE));
+            term,
+            number,
+            from.charAt(0),
+            won,
+            LEASE.toMillis(),
+            voters,
+            VoteMessage.Verdict.NONE,
+            false));
     for (TopologyBench.Sent sent : node.sent.subList(before, node.sent.size())) {
       if (sent.to().equals(from) && sent.message() instanceof VoteMessage.Granted) {
         return "granted";
@@ -178,10 +202,18 @@ public final class SeatsBench {
   }
 
   void grant(String from, VoteMessage.Request request) {
+    grant(from, request, Duration.ZERO);
+  }
+
+  void grant(String from, VoteMessage.Request request, Duration debt) {
     node.receive(
         from,
         new VoteMessage.Granted(
-            request.term(), request.number(), request.leaseMillis(), memory(from)));
+            request.term(),
+            request.number(),
+            request.leaseMillis(),
+            memory(from),
+            debt.toMillis()));
   }
 
   /** These nodes grant the last request, and each one that follows from that. */
@@ -205,7 +237,7 @@ public final class SeatsBench {
 
   /** Returns whether this node commands at this instant. */
   boolean commands() {
-    return mandate().ownTerm(now()) != 0;
+    return mandate().commandTerm(now()) != 0;
   }
 
   public Mandate mandate() {

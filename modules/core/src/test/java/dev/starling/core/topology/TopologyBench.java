@@ -12,6 +12,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteMemory;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ final class TopologyBench implements ProtocolEffects {
 
   /** Votes that are not stored yet. */
   final List<Vote> beingKept = new ArrayList<>();
+
+  /** The members that run the last release. */
+  final Set<String> older = new TreeSet<>();
 
   boolean keepsAtOnce = true;
 
@@ -83,7 +88,12 @@ final class TopologyBench implements ProtocolEffects {
             TopologyConfig.DEFAULT.withQuorum(quorum),
             HealthConfig.DEFAULT,
             new Connected(),
-            new FakePeers(),
+            new FakePeers() {
+              @Override
+              public int protocolOf(String node) {
+                return older.contains(node) ? ProtocolNumber.OLDEST : ProtocolNumber.CURRENT;
+              }
+            },
             new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
             new Contacts(
                 new DiscoveryStatus(problems, events::add),

@@ -87,7 +87,8 @@ class TopologyManagerTest {
     Commander b = new Commander(1, new Token(1L << 42, YOUNGER, "b"));
     bench.receive(
         "b",
-        new VoteMessage.Request(1L << 42, 1, YOUNGER, true, 0, null, VoteMessage.Verdict.NONE));
+        new VoteMessage.Request(
+            1L << 42, 1, YOUNGER, true, 0, null, VoteMessage.Verdict.NONE, false));
     bench.receive("b", TopologyBench.state(YOUNGER, JoinState.JOINED, 0, b));
     assertEquals(b, commander(bench));
     bench.advance(Duration.ofMinutes(1));
@@ -110,7 +111,7 @@ class TopologyManagerTest {
     bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
-    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
+    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0, 0));
     TopologySnapshot published = bench.topology.snapshot(bench.now());
     assertEquals(commander(bench), published.commander(bench.now().nanos()));
     assertEquals(SELF, commander(bench).node());
@@ -127,7 +128,7 @@ class TopologyManagerTest {
     bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
-    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
+    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0, 0));
     assertEquals(SELF, commander(bench).node());
 
     bench.suspendMachine(LEASE.multipliedBy(2));
@@ -142,12 +143,15 @@ class TopologyManagerTest {
     bench.join("b", ELDER);
     bench.advance(LEASE.multipliedBy(2));
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(new Vote(1L << 42, "b", 1, LEASE.toMillis(), 0, null), last(bench.beingKept));
     assertEquals(List.of(), bench.sent(VoteMessage.Granted.class));
     bench.kept();
     assertEquals(
-        List.of(new VoteMessage.Granted(1L << 42, 1, 0, 0)), bench.sent(VoteMessage.Granted.class));
+        List.of(new VoteMessage.Granted(1L << 42, 1, 0, 0, 0)),
+        bench.sent(VoteMessage.Granted.class));
   }
 
   /**
@@ -160,11 +164,15 @@ class TopologyManagerTest {
     bench.join("b", ELDER);
     bench.advance(LEASE);
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(1, bench.sent(VoteMessage.Denied.class).size());
     bench.advance(LEASE.dividedBy(10));
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -185,11 +193,15 @@ class TopologyManagerTest {
     bench.join("a", YOUNGER);
     bench.join("b", ELDER);
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(1, bench.sent(VoteMessage.Denied.class).size());
     bench.advance(LEASE.plus(LEASE.dividedBy(10)));
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -199,7 +211,8 @@ class TopologyManagerTest {
     bench.join("a", ELDER);
     bench.receive(
         "a",
-        new VoteMessage.Request(KEPT.term(), 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
+        new VoteMessage.Request(
+            KEPT.term(), 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -213,7 +226,7 @@ class TopologyManagerTest {
       bench.receive(
           "b",
           new VoteMessage.Request(
-              1L << 42, number, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
+              1L << 42, number, ELDER, true, 0, null, VoteMessage.Verdict.NONE, false));
       assertEquals(before + number, bench.beingKept.size());
       assertEquals(List.of(), bench.sent(VoteMessage.Granted.class));
       if (number < 3) {
@@ -232,13 +245,15 @@ class TopologyManagerTest {
     bench.join("b", ELDER);
     bench.join("c", ELDER + 1);
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals("b", commander(bench).node());
     bench.die("b");
     assertNull(bench.topology.commander());
     VoteMessage.Request request =
         new VoteMessage.Request(
-            (1L << 42) + 1, 1, ELDER + 1, false, 0, null, VoteMessage.Verdict.NONE);
+            (1L << 42) + 1, 1, ELDER + 1, false, 0, null, VoteMessage.Verdict.NONE, false);
     bench.receive("c", request);
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
     bench.advance(LEASE.plus(LEASE.dividedBy(10)));
@@ -253,12 +268,16 @@ class TopologyManagerTest {
     bench.advance(LEASE.multipliedBy(2));
     bench.join("b", ELDER);
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE, false));
     bench.die("b");
     assertNull(bench.topology.commander());
     bench.join("b", ELDER);
     bench.receive(
-        "b", new VoteMessage.Request(1L << 42, 2, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
+        "b",
+        new VoteMessage.Request(
+            1L << 42, 2, ELDER, true, 0, null, VoteMessage.Verdict.NONE, false));
     assertEquals("b", commander(bench).node());
   }
 

@@ -66,8 +66,8 @@ class VoteRulesTest {
   }
 
   @Test
-  void justStarted_aRestartedVoterWaitsForTheLeaseOfItsStoredVote() {
-    SeatsBench bench = SeatsBench.restarted(SET, LockKeeper.NONE);
+  void justStarted_aRestartedVoterWithoutTheSetOfItsVoteWaitsForThatLease() {
+    SeatsBench bench = SeatsBench.restarted(SET.inTerm(OLD_TERM - 1), LockKeeper.NONE);
     bench.joinElder("b", 1);
     bench.advance(BOUND.minus(MOMENT));
     assertEquals("JUST_STARTED", bench.ask("b", TERM, SET));
@@ -77,12 +77,13 @@ class VoteRulesTest {
   }
 
   @Test
-  void justStarted_aRestartedVoterSupportsOnlyTheCommanderOfItsStoredVote() {
-    SeatsBench bench = SeatsBench.restarted(SET, LockKeeper.NONE);
+  void justStarted_suchAVoterSupportsOnlyTheCommanderOfItsStoredVote() {
+    VoterSet earlier = SET.inTerm(OLD_TERM - 1);
+    SeatsBench bench = SeatsBench.restarted(earlier, LockKeeper.NONE);
     bench.joinElder("a", 1);
     bench.joinElder("b", 1);
 
-    assertEquals("granted", bench.renew("a", OLD_TERM, SET));
+    assertEquals("granted", bench.renew("a", OLD_TERM, earlier));
     assertEquals("JUST_STARTED", bench.renew("b", TERM, SET.inTerm(TERM)));
   }
 

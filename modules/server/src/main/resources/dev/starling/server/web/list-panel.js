@@ -132,7 +132,7 @@ export class ListPanel {
       const mayAsk = !needsCommander || !Object.hasOwn(store.self ?? {}, "unsentWrites");
       const isWanted = mayAsk && store.topology && !document.hidden && (!this.#hasHadRows || this.#isOnScreen);
       let rows = 0;
-      if (isWanted && needsCommander && !store.commander()) {
+      if (isWanted && needsCommander && !store.commander() && !store.voters?.leader) {
         this.#panel.hidden = false;
         this.#showDoubt("there is no commander");
       } else if (isWanted) {

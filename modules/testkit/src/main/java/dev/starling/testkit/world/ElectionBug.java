@@ -48,11 +48,11 @@ public enum ElectionBug {
   /** Returns the message that a process sends instead of {@code message}. */
   Message sent(SimulatedProcess from, String to, Message message) {
     if (this == VOTE_FORGOTTEN && message instanceof VoteMessage.Denied refusal) {
-      return new VoteMessage.Granted(refusal.term(), refusal.number(), 0, 0);
+      return new VoteMessage.Granted(refusal.term(), refusal.number(), 0, 0, 0);
     } else if (this == LEASE_IGNORED
         && message instanceof VoteMessage.Request claim
         && claim.won()) {
-      Message support = new VoteMessage.Granted(claim.term(), claim.number(), 0, 0);
+      Message support = new VoteMessage.Granted(claim.term(), claim.number(), 0, 0, 0);
       from.input(
           CoreInput.message(to, support, 0),
           (core, now) -> core.sessions().handleMessage(now, to, support));
@@ -70,7 +70,8 @@ public enum ElectionBug {
           state.token(),
           state.commander(),
           state.path(),
-          state.profile());
+          state.profile(),
+          state.waits());
     }
     return message;
   }

@@ -337,7 +337,9 @@ public final class World {
     return left.contains(node);
   }
 
-  /** Returns whether {@link #reject} has ever stood between a host and a node. */
+  /**
+   * Returns whether {@link #reject} or {@link #refuse} has ever stood between a host and a node.
+   */
   public boolean hasRejected(String host, String node) {
     return rejected.contains(List.of(host, node));
   }
@@ -584,6 +586,17 @@ public final class World {
     rejected.addAll(List.of(List.of(a, nodeOn(b)), List.of(b, nodeOn(a))));
     network.wire(a, b).reject();
     network.wire(b, a).reject();
+  }
+
+  /**
+   * Cuts a link with a firewall in front of {@code target}, which looks dead from {@code from}. The
+   * target itself hears only silence, and so goes on.
+   */
+  public void refuse(String from, String target) {
+    cut(from, target);
+    rejected.add(List.of(from, nodeOn(target)));
+    network.wire(from, target).reject();
+    halfClose(from, target);
   }
 
   public void heal(String a, String b) {

@@ -68,12 +68,13 @@ class EverydayLocksTest {
   void aRequestThatMeetsAnElectionSaysSo() {
     String commander = swarm.node("a").topology().commander().orElseThrow().node();
     String other = commander.equals("c") ? "b" : "c";
+    swarm.link(other).roundTrip(ofMillis(150)); // So that the election outlasts a request.
     swarm.kill(commander);
     swarm.advance(ofMillis(100));
 
     for (int attempt = 0; attempt < 100; attempt++) {
       try {
-        on(other).acquire(ofMillis(200)).close();
+        on(other).acquire(ofMillis(attempt == 0 ? 200 : 2_000)).close();
         assertTrue(attempt > 0);
         return;
       } catch (LockException | InterruptedException e) {

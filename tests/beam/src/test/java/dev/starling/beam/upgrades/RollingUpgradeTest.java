@@ -2,6 +2,7 @@ package dev.starling.beam.upgrades;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.beam.support.Await;
 import dev.starling.beam.support.Command;
@@ -25,10 +26,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Three voters and a restricted leaf go from the last release to this one and back, one at a time.
- * An Elixir program keeps the Mix package of that release.
+ * After each step, the leader is killed. An Elixir program keeps the Mix package of that release.
  */
 @Tag("upgrade")
 @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
@@ -42,8 +44,10 @@ class RollingUpgradeTest {
   private static final String JOBS = "/api/v1/maps/jobs";
 
   private final Map<String, StarlingProcess> nodes = new TreeMap<>();
+  private final Map<String, String> builds = new TreeMap<>();
   private final Set<String> written = new TreeSet<>();
   private int rounds;
+  private int quickFailovers;
   @TempDir private Path directory;
 
   @AfterEach
@@ -77,9 +81,42 @@ class RollingUpgradeTest {
           Await.until(name + " has left", BOUND, () -> !process.isAlive());
           start(name, build, epmd);
           checkSwarm(app);
+          if (!name.equals(TRUCK)) {
+            killLeader(app, epmd);
+            checkSwarm(app);
+          }
         }
       }
+      assertTrue(quickFailovers > 0);
     }
+  }
+
+  /** A call succeeds before there is a commander if both survivors run this release. */
+  private void killLeader(Elixir app, Epmd epmd) throws IOException {
+    String leader = node(VOTERS.getFirst()).get("/api/v1/topology").path("commander").asString();
+    List<String> others = VOTERS.stream().filter(name -> !name.equals(leader)).toList();
+    node(leader).close();
+    Await.until(leader + " has ended", BOUND, () -> !node(leader).process().isAlive());
+    StarlingProcess survivor = node(others.getFirst());
+    survivor.awaitStatus(leader, "down", BOUND);
+    countRound(app);
+    if (others.stream().allMatch(name -> THIS.equals(builds.get(name)))) {
+      JsonNode voters = survivor.get("/api/v1/voters");
+      assertTrue(voters.path("commander").isNull(), voters::toString);
+      assertTrue(others.contains(voters.path("leader").asString("")), voters::toString);
+      quickFailovers++;
+    }
+    start(leader, Objects.requireNonNull(builds.get(leader)), epmd);
+  }
+
+  private void countRound(Elixir app) {
+    assertEquals(
+        "{:ok, " + ++rounds + "}",
+        app.eval("Starling.Map.update(Swarm, \"jobs\", \"rounds\", 1, &(&1 + 1), ack: :majority)"));
+    written.add("rounds");
+    assertEquals(
+        "{:ok, :held}",
+        app.eval("Starling.Lock.run(Swarm, \"door\", [wait: 30_000], fn _ -> :held end)"));
   }
 
   /** Returns the folder of the compiled modules. */
@@ -99,7 +136,6 @@ class RollingUpgradeTest {
   /** Writes on each node and from Elixir, and checks that all agree and have refused nothing. */
   private void checkSwarm(Elixir app) throws Exception {
     Await.until("all voters are present, under one commander", BOUND, this::hasCommander);
-    rounds++;
     for (StarlingProcess node : nodes.values()) {
       String key = rounds + "-" + node.name();
       Await.until(
@@ -108,13 +144,7 @@ class RollingUpgradeTest {
           () -> node.put(JOBS + "/" + key + "?ttlMs=3600000", "1").statusCode() == 204);
       written.add(key);
     }
-    assertEquals(
-        "{:ok, " + rounds + "}",
-        app.eval("Starling.Map.update(Swarm, \"jobs\", \"rounds\", 1, &(&1 + 1), ack: :majority)"));
-    written.add("rounds");
-    assertEquals(
-        "{:ok, :held}",
-        app.eval("Starling.Lock.run(Swarm, \"door\", [wait: 30_000], fn _ -> :held end)"));
+    countRound(app);
     for (StarlingProcess node : nodes.values()) {
       Await.until(
           node.name() + " has all data",
@@ -144,6 +174,7 @@ class RollingUpgradeTest {
   }
 
   private void start(String name, String build, Epmd epmd) throws IOException {
+    builds.put(name, build);
     List<String> options = new ArrayList<>();
     options.add("--data-dir=" + directory.resolve(name));
     options.add("--rights-file=" + directory.resolve("rights"));

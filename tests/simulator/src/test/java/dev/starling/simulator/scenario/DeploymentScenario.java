@@ -5,6 +5,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Voters;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.topology.VoterAdmin;
 import dev.starling.simulator.check.TermChecker;
@@ -173,6 +174,10 @@ public final class DeploymentScenario {
         case 10 -> disturbHandover();
         default -> disturbLinks();
       }
+      settle();
+    }
+    if (leases == null) {
+      refuseLeaders();
       settle();
     }
   }
@@ -380,13 +385,63 @@ public final class DeploymentScenario {
     world.advance(Duration.ofSeconds(7));
   }
 
+  /**
+   * A firewall makes the leader look dead, while it goes on. Before its lease has ended, the others
+   * restart, change their voters, pass on the command, or lose their next leader in the same way.
+   */
+  private void refuseLeaders() {
+    ensureInstances(3);
+    refuseLeader();
+    for (int round = 0; round < 8; round++) {
+      world.advance(millis(random.nextBoolean() ? 60 : 1_500));
+      String one = shuffled().getFirst();
+      switch (random.nextInt(7)) {
+        case 0 -> refuseLeader();
+        case 1 -> resizeOrDisturbStore(one);
+        case 2 -> startInstances(orchestrator.instances().size() < MAX_INSTANCES ? 1 : 0);
+        case 3 -> world.heal(one, shuffled().getFirst());
+        case 4 -> world.requireProcess(one).input(CoreInput.TIMER, DeploymentScenario::yieldTerm);
+        default -> {
+          if (disks) {
+            changeLease();
+            orchestrator.kill(one);
+            orchestrator.restart(one);
+          }
+        }
+      }
+    }
+    world.advance(millis(25_000));
+    List<String> all = orchestrator.instances();
+    all.forEach(one -> all.forEach(other -> world.heal(one, other)));
+    world.advance(Duration.ofSeconds(7));
+  }
+
+  /** Some instances may stay with that leader. */
+  private void refuseLeader() {
+    List<String> all = shuffled();
+    for (String leader : all) {
+      if (world.requireProcess(leader).core().topology().leads()) {
+        all.stream()
+            .filter(other -> !other.equals(leader) && random.nextInt(6) > 0)
+            .forEach(other -> world.refuse(other, leader));
+        return;
+      }
+    }
+  }
+
+  /** Makes a leader release its term, as it does for a promotion. */
+  private static void yieldTerm(SwarmCore core, Now now) {
+    Mandate mandate = core.topology().mandate(now);
+    mandate.outbid(mandate.ownTerm(now) + 1);
+  }
+
   private void resizeOrDisturbStore(String host) {
     if (leases == null) {
       int wanted = 1 + random.nextInt(5);
       admin(
           host,
           (admin, now) -> {
-            if (world.requireProcess(host).core().topology().commander() != null) {
+            if (world.requireProcess(host).core().topology().leader() != null) {
               admin.resize(now, wanted, why -> {});
             }
           });

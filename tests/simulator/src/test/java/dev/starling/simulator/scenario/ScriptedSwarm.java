@@ -16,6 +16,7 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.testkit.Starts;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.world.World;
@@ -89,11 +90,11 @@ final class ScriptedSwarm {
   }
 
   String leaderOf(String node) {
-    return nodes.node(node).topology().commander().map(Commander::node).orElse("");
+    return HostedNode.leaderOf(nodes.node(node)).map(Commander::node).orElse("");
   }
 
   long termOf(String node) {
-    return nodes.node(node).topology().commander().orElseThrow().token().term();
+    return HostedNode.leaderOf(nodes.node(node)).orElseThrow().token().term();
   }
 
   void awaitSuccessor(String leader, String watcher) {

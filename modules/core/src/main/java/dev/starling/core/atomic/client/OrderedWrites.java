@@ -124,7 +124,7 @@ public final class OrderedWrites {
   }
 
   private boolean reachesLeader() {
-    Commander leader = mandate.commander();
+    Commander leader = mandate.leader();
     return leader != null
         && link.reaches(leader)
         && (mandate.isSelf(leader.node()) || mandate.hears(leader.node()));
@@ -164,7 +164,7 @@ public final class OrderedWrites {
   /** Counts from the leader's last byte, since this node notices a silence only seconds later. */
   private boolean hasLostLeader(Now now) {
     if (reachesLeader()) {
-      String leader = Objects.requireNonNull(mandate.commander()).node();
+      String leader = Objects.requireNonNull(mandate.leader()).node();
       reachedNanos =
           now.nanos() - (mandate.isSelf(leader) ? 0 : overlay.copies().silentNanos(leader));
       return false;

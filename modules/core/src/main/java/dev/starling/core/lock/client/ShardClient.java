@@ -323,7 +323,7 @@ public final class ShardClient {
   private void send(Now now, ShardClaim claim) {
     claim.sendNanos = now.nanos() + untilRenewalMillis(now) * NANOS_PER_MILLI;
     Now sent = claim.sent;
-    Commander commander = link.mandate.commander();
+    Commander commander = link.mandate.leader();
     String refusal = link.mayLock() ? null : link.whyNotAllowed();
     if (refusal == null && claim.leaveEnd == null) {
       refusal = link.mandate.lockRefusal();

@@ -12,6 +12,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.VotersAdvice;
 import dev.starling.swarm.Topology;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ record VotersEndpoint(
       int wanted,
       String version,
       List<Seat> seats,
+      @Nullable String leader,
       @Nullable String commander,
       @Nullable String whyNoCommander,
       @Nullable String advice) {}
@@ -57,6 +59,7 @@ record VotersEndpoint(
             voters.seats().stream()
                 .map(seat -> new Seat(seat.node(), JsonNames.of(seat.state())))
                 .toList(),
+            HostedNode.leaderOf(node.swarm()).map(Commander::node).orElse(null),
             topology.commander().map(Commander::node).orElse(null),
             nullIfEmpty(voters.whyNoCommander()),
             nullIfEmpty(VotersAdvice.of(voters))));

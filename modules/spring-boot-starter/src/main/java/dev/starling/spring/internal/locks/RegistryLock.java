@@ -3,7 +3,6 @@ package dev.starling.spring.internal.locks;
 import dev.starling.core.api.LockException;
 import dev.starling.erldist.internal.Throttle;
 import dev.starling.swarm.NamedLock;
-import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.System.Logger.Level;
@@ -103,23 +102,16 @@ public class RegistryLock implements Lock {
     if (waitNanos > 0 || !hasStarted()) {
       return named.asLock().tryLock(waitNanos, TimeUnit.NANOSECONDS);
     }
-    if (swarm.topology().commander().isEmpty()) {
+    if (HostedNode.leaderOf(swarm).isEmpty()) {
       throw nobodyLeads();
     }
     return askWhileLed();
   }
 
-  /** A commander may take its time, as on a slow link. */
+  /** A leader may take its time, as on a slow link. */
   private boolean askWhileLed() throws InterruptedException {
     Interrupter interrupter = new Interrupter();
-    Subscription watch =
-        swarm
-            .topology()
-            .watchCommander(commander -> {
-              if (commander.isEmpty()) {
-                interrupter.interrupt();
-              }
-            });
+    Thread watch = Thread.startVirtualThread(() -> interruptWithoutLeader(interrupter));
     try {
       return named.asLock().tryLock(0, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -129,7 +121,19 @@ public class RegistryLock implements Lock {
       throw e;
     } finally {
       interrupter.end();
-      watch.close();
+      watch.interrupt();
+    }
+  }
+
+  /** No event tells of a leader that does not command yet, so this looks for one. */
+  private void interruptWithoutLeader(Interrupter interrupter) {
+    try {
+      do {
+        TimeUnit.NANOSECONDS.sleep(PAUSE_NANOS);
+      } while (HostedNode.leaderOf(swarm).isPresent());
+      interrupter.interrupt();
+    } catch (InterruptedException _) {
+      // The request has ended.
     }
   }
 

@@ -38,6 +38,7 @@ public final class ChangeLog {
   private final Throttle memberLines;
 
   private @Nullable Commander commander;
+  private @Nullable Commander leader;
   private Voters voters = Voters.NONE;
   private boolean ready;
 
@@ -135,6 +136,11 @@ public final class ChangeLog {
       commander = next;
       commanderLeaves = false;
     }
+    Commander nextLeader = core.topology().leader();
+    if (next == null && nextLeader != null && !nextLeader.equals(leader)) {
+      write(self, voters.whyNoCommander());
+    }
+    leader = nextLeader;
     if (ready != readiness.isReady()) {
       ready = !ready;
       write(self, ready ? "ready" : "not ready: " + String.join("; ", readiness.waitingFor()));

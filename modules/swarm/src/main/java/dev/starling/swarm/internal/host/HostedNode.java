@@ -1,11 +1,13 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,13 @@ public interface HostedNode {
   /** Returns a real node itself, and a {@link PlainHost} for any other swarm. */
   static HostedNode of(Swarm swarm) {
     return swarm instanceof HostedNode node ? node : new PlainHost(swarm);
+  }
+
+  /** Returns the node that grants locks and orders calls. It may not be the commander yet. */
+  static Optional<Commander> leaderOf(Swarm swarm) {
+    return swarm.topology() instanceof JobBoard board
+        ? board.leader()
+        : swarm.topology().commander();
   }
 
   /** Returns whether the node has threads of its own, and runs in real time. */

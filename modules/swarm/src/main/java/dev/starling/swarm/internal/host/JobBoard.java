@@ -1,7 +1,9 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.core.api.Commander;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ public interface JobBoard {
 
   /** Returns why this node refuses locks until another quorum is chosen; otherwise null. */
   @Nullable String quorumRefusal();
+
+  /** Returns the node that grants locks and orders calls. It may not be the commander yet. */
+  Optional<Commander> leader();
 
   /** Returns false if the swarm has no voters, and the program has not chosen that. */
   boolean isQuorumChosen();

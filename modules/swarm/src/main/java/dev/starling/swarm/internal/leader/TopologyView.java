@@ -76,6 +76,11 @@ public final class TopologyView implements Topology, JobBoard {
   }
 
   @Override
+  public Optional<Commander> leader() {
+    return Optional.ofNullable(loop.leader());
+  }
+
+  @Override
   public List<TopologyNode> nodes() {
     return loop.topology().nodes(nanoClock.getAsLong());
   }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
@@ -51,6 +52,11 @@ public interface CoreAccess {
 
   /** Returns the topology from the latest snapshot. A new commander is visible at once. */
   TopologySnapshot topology();
+
+  /** Returns the node that grants locks and orders calls, also before it commands; or null. */
+  default @Nullable Commander leader() {
+    return null;
+  }
 
   /** Returns why this node refuses work that relies on one commander; otherwise null. */
   default @Nullable String quorumRefusal() {

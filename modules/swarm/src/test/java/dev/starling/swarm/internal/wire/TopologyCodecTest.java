@@ -53,9 +53,9 @@ class TopologyCodecTest {
           "topology_roles",
           new TopologyMessage.Roles(List.of(new RoleAssignment(B, 5, Role.OBSERVER, BIRTH, A))),
           "topology_claim",
-          new VoteMessage.Request(TERM, 7, BIRTH, true, 0, null, VoteMessage.Verdict.NONE),
+          new VoteMessage.Request(TERM, 7, BIRTH, true, 0, null, VoteMessage.Verdict.NONE, false),
           "topology_support",
-          new VoteMessage.Granted(TERM, 7, 0, 0),
+          new VoteMessage.Granted(TERM, 7, 0, 0, 0),
           "topology_refusal",
           new VoteMessage.Denied(TERM, 7, TERM + 1, null),
           "topology_release",
@@ -98,9 +98,11 @@ class TopologyCodecTest {
                 null,
                 null,
                 List.of(),
-                profile),
-            new VoteMessage.Request(TERM, 7, BIRTH, true, 900, voters, VoteMessage.Verdict.COUNTED),
-            new VoteMessage.Granted(TERM, 7, 900, 7),
+                profile,
+                false),
+            new VoteMessage.Request(
+                TERM, 7, BIRTH, true, 900, voters, VoteMessage.Verdict.COUNTED, false),
+            new VoteMessage.Granted(TERM, 7, 900, 7, 0),
             new VoteMessage.Denied(TERM, 7, TERM, VoteRule.OLDER_VOTERS))) {
       assertEquals(
           new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));

@@ -84,7 +84,8 @@ public final class MessageTarget implements Target {
             null,
             null,
             List.of(),
-            profile));
+            profile,
+            false));
     return messages;
   }
 
