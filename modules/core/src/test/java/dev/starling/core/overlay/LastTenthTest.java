@@ -109,6 +109,16 @@ class LastTenthTest {
     assertEquals("the overlay holds at most 10000 ids", fill("heavy", 1));
   }
 
+  @Test
+  void atTheLimitOfEntriesACallMayReplaceOneKeyWithAnother() {
+    overlay = overlay(100 * MEBIBYTE, 1_000);
+    fill("many", 1);
+    fill("few", 1);
+    var added = entry("many", -1, 500);
+    assertThrows(OverlayException.class, () -> overlay.proposed().check(NOW, added, 500, 0, true));
+    overlay.proposed().check(NOW, added, 500, 0, false);
+  }
+
   /** The store has far more entries than the sample, and nearly all are of the smaller map. */
   @ParameterizedTest
   @ValueSource(ints = {600, 5_000, 60_000})
