@@ -354,4 +354,41 @@ class OrderedWritesTest {
 
     assertEquals(Optional.of(1), map("c").get("k"));
   }
+
+  @Test
+  void aFloodOfOneKeyWaitsOnlyAMomentForAFrozenLeader() {
+    swarm.cut("a", "b");
+    swarm.cut("a", "c");
+    CompletionStage<Void> last = map("b").put("k", 0);
+    for (int value = 1; value <= 5_000; value++) {
+      last = map("b").put("k", value);
+    }
+
+    await(last, ofMillis(1_500));
+    swarm.healAll();
+    assertEverywhere(Optional.of(5_000));
+  }
+
+  @Test
+  void aFunctionThatReleasesALockWaitsOnlyBrieflyForAWriteOfItsKey() {
+    Lease lease = await(swarm.node("b").lock("n").acquireAsync(ofSeconds(1)));
+    Duration began = swarm.elapsed();
+    SharedMap<String, Integer> map = map("b");
+    List<CompletionStage<Void>> puts = new ArrayList<>();
+    boolean[] isFirst = {true};
+
+    map.update(
+        "k",
+        _ -> {
+          if (isFirst[0]) {
+            isFirst[0] = false;
+            CompletableFuture.runAsync(() -> puts.add(map.put("k", 1))).join();
+            lease.close();
+          }
+          return 2;
+        });
+
+    await(puts.getFirst());
+    assertTrue(swarm.elapsed().minus(began).compareTo(ofSeconds(6)) < 0);
+  }
 }

@@ -12,6 +12,7 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Role;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
 import dev.starling.testkit.support.ThreeVoters;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -187,5 +189,71 @@ class ClosingTest extends ThreeVoters {
     swarm.advance(ofSeconds(3));
     assertThrows(OverlayException.class, () -> map("c").asMap().remove("n"));
     assertEquals(Optional.of(1), map("b").getLatest("n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leave", "promote", "shard leave", "shard close"})
+  void theEndOfATaskWaitsForTheCallsOfItsTerm(String how) {
+    swarm.link("a", "b").roundTrip(ofMillis(40));
+    swarm.link("a", "c").roundTrip(ofMillis(40));
+    List<Integer> seen = new ArrayList<>();
+    List<CompletionStage<?>> calls = new ArrayList<>();
+    Consumer<TaskTerm> counting =
+        _ -> {
+          for (int i = 0; i < 20; i++) {
+            calls.add(map("a").async().update("n", old -> old.orElse(0) + 1));
+          }
+        };
+    Subscription first = run("a", how, counting);
+    assertTrue(swarm.advanceUntil(() -> calls.size() == 20, WAIT));
+    List.of("b", "c").forEach(node -> run(node, how, _ -> seen.add(read(node))));
+    if (how.endsWith("leave")) {
+      swarm.leave("a");
+    } else if (how.endsWith("close")) {
+      first.close();
+    } else {
+      await(swarm.node("a").topology().promote(swarm.node("b").self().name(), Role.COMMANDER));
+    }
+    assertTrue(swarm.advanceUntil(() -> !seen.isEmpty(), WAIT));
+    calls.forEach(this::await);
+    assertEquals(20, seen.getFirst());
+  }
+
+  private Subscription run(String node, String how, Consumer<TaskTerm> task) {
+    return how.startsWith("shard")
+        ? swarm.node(node).shards("s", 1).whileOwner((_, term) -> task.accept(term))
+        : swarm.node(node).topology().whileCommander(task::accept);
+  }
+
+  /** Makes writes that wait for the leader, and for each other. The last one writes 1. */
+  private void putInTurns() {
+    for (int value = 10; value > 0; value--) {
+      var _ = map("c").async().getLatest("n");
+      var _ = map("c").put("n", value);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lease", "shard"})
+  void theNextHolderSeesAWriteThatWaitedForTheLeader(String form) {
+    map("c").update("n", _ -> 0);
+    swarm.link("a", "c").roundTrip(ofMillis(40));
+    List<Integer> seen = new ArrayList<>();
+    if (form.equals("lease")) {
+      Lease lease = await(lock("c").acquireAsync(WAIT));
+      var _ = lock("a").acquireAsync(WAIT).thenRun(() -> seen.add(read("a")));
+      putInTurns();
+      lease.close();
+    } else {
+      Subscription first = run("c", form, _ -> read("c"));
+      swarm.advance(ofSeconds(10));
+      run("a", form, _ -> seen.add(read("a")));
+      swarm.advance(ofSeconds(1));
+      assertEquals(List.of(), seen);
+      putInTurns();
+      first.close();
+    }
+    swarm.advance(ofSeconds(10));
+    assertEquals(List.of(1), seen);
   }
 }

@@ -21,9 +21,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,9 @@ public final class OrderedWrites {
   /** How long a write waits for the functions of other calls, as long as an update does. */
   private static final long WAIT_NANOS = 30_000_000_000L;
 
+  /** The same while a release waits for it, which such a function may wait for in turn. */
+  private static final long AWAITED_NANOS = 5_000_000_000L;
+
   private static final long MIN_CHECK_NANOS = 10_000_000;
   private static final long MAX_CHECK_NANOS = 250_000_000;
 
@@ -53,6 +58,15 @@ public final class OrderedWrites {
   private final StampedWrites store;
   private final TacticalOverlay overlay;
   private final Map<OverlayKey, Deque<Run>> open = new LinkedHashMap<>();
+
+  /** The open runs of all keys, the oldest first. */
+  private final SequencedSet<Run> byAge = new LinkedHashSet<>();
+
+  /** Waits for the runs up to a number. */
+  private record Waiter(long lastRun, Runnable task) {}
+
+  private final Deque<Waiter> waiters = new ArrayDeque<>(0);
+  private long runCount;
 
   /** The calls that the leader may still make, although this node has made their writes. */
   private final Map<OverlayKey, Run> late = new LinkedHashMap<>();
@@ -96,6 +110,7 @@ public final class OrderedWrites {
     }
     Run run = new Run(now, write);
     open.computeIfAbsent(write.key(), _ -> new ArrayDeque<>(2)).add(run);
+    byAge.add(run);
     bytes += run.heldBytes;
     if (runs == null) {
       reachedNanos = now.nanos();
@@ -140,9 +155,15 @@ public final class OrderedWrites {
     return open.containsKey(key) || late.containsKey(key);
   }
 
+  /** Runs a task once the present writes have ended. Returns false instead if there are none. */
+  public boolean awaitPresent(Runnable task) {
+    return !byAge.isEmpty() && waiters.add(new Waiter(runCount, task));
+  }
+
   /**
    * Gives up the leader if no election has brought one in time. A node that leaves gives each write
-   * only a moment, since it must still hand that over.
+   * only a moment, since it must still hand that over. So does a flood of writes to one key, which
+   * would fill the backlog that all writers share.
    */
   void advance(Now now, boolean leaving) {
     if (!check.take(now) || open.isEmpty()) {
@@ -150,15 +171,28 @@ public final class OrderedWrites {
     }
     boolean lacksLeader = hasLostLeader(now);
     long untilNanos = MAX_CHECK_NANOS;
-    for (Run run : allRuns()) {
+    long joinedBytes = 0;
+    for (Run run : byAge) {
       for (PlainWrite write : run.writes) {
         untilNanos = Math.min(untilNanos, write.stillWaits(now));
       }
-      if (lacksLeader || (leaving && now.nanos() - run.beganNanos > AtomicClient.MOMENT_NANOS)) {
+      joinedBytes += (run.writes.size() - 1) * run.heldBytes;
+    }
+    for (Run run : List.copyOf(byAge)) {
+      boolean hurries = leaving || (joinedBytes > MAX_BYTES && isRewritten(run.key));
+      long ageNanos = now.nanos() - run.beganNanos;
+      if (lacksLeader
+          || (hurries && ageNanos > AtomicClient.MOMENT_NANOS)
+          || (!waiters.isEmpty() && ageNanos > AWAITED_NANOS)) {
         run.giveUp(now);
       }
     }
     check.setWithin(now, Math.max(untilNanos, MIN_CHECK_NANOS));
+  }
+
+  private boolean isRewritten(OverlayKey key) {
+    Deque<Run> runs = Objects.requireNonNull(open.get(key));
+    return runs.size() > 1 || runs.getFirst().writes.size() > 1;
   }
 
   /** Counts from the leader's last byte, since this node notices a silence only seconds later. */
@@ -178,13 +212,9 @@ public final class OrderedWrites {
 
   /** This node ends, so it makes all open writes itself, and waits for no answer. */
   public void makeAllPlain(Now now) {
-    allRuns().forEach(run -> run.giveUp(now));
+    List.copyOf(byAge).forEach(run -> run.giveUp(now));
     List.copyOf(open.keySet()).forEach(key -> endInOrder(now, key));
     List.copyOf(late.values()).forEach(run -> run.abandon(now));
-  }
-
-  private List<Run> allRuns() {
-    return open.values().stream().flatMap(Deque::stream).toList();
   }
 
   private void endInOrder(Now now, OverlayKey key) {
@@ -196,6 +226,7 @@ public final class OrderedWrites {
     Deque<Run> runs = open.get(key);
     while (runs != null && !runs.isEmpty() && !runs.getFirst().awaitsLeader()) {
       Run run = runs.removeFirst();
+      byAge.remove(run);
       bytes -= run.heldBytes;
       if (run.isWithClient()) {
         late.put(key, run);
@@ -206,6 +237,10 @@ public final class OrderedWrites {
       open.remove(key);
     }
     holdLaterCalls(key);
+    while (!waiters.isEmpty()
+        && (byAge.isEmpty() || byAge.getFirst().number > waiters.getFirst().lastRun)) {
+      waiters.removeFirst().task.run();
+    }
   }
 
   private void holdLaterCalls(OverlayKey key) {
@@ -225,6 +260,7 @@ public final class OrderedWrites {
   /** Consecutive writes of one key, of which the leader gets only the result. */
   private final class Run extends AtomicCall {
     final List<PlainWrite> writes = new ArrayList<>(1);
+    final long number = ++runCount;
     final long beganNanos;
     final long heldBytes;
 

@@ -6,11 +6,13 @@ import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.internal.guard.Guard;
 import dev.starling.swarm.internal.guard.LeaseScope;
+import dev.starling.swarm.internal.loop.SharedIndex;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ final class CommanderRun implements CommanderTerm, Runnable, LeaseScope.Derived 
   private boolean lapsed;
 
   private @Nullable Throwable failure;
+
+  /** The calls that were open when it was over; null before. Its slot guards this. */
+  private @Nullable CompletableFuture<?> calls;
 
   /**
    * Creates a run that {@link #run} starts.
@@ -179,6 +184,17 @@ final class CommanderRun implements CommanderTerm, Runnable, LeaseScope.Derived 
   /** Returns whether the task has returned after the end, and all resources are closed. */
   synchronized boolean isOver() {
     return returned && closed;
+  }
+
+  /** Returns whether a run that {@link #isOver} has left calls under its lease unfinished. */
+  boolean hasOpenCalls() {
+    if (calls == null && guard != null && guard.node() instanceof SharedIndex node) {
+      calls = node.use().calls().under(guard.writeGuard());
+      if (!calls.isDone()) {
+        var _ = calls.whenComplete((_, _) -> changed.run());
+      }
+    }
+    return calls != null && !calls.isDone();
   }
 
   /** Returns the thread that runs the task now; null if there is none. */

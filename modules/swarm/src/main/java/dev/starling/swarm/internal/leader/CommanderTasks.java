@@ -195,7 +195,9 @@ public final class CommanderTasks {
     if (ending != 0
         && registrations.stream().allMatch(each -> each.slot.isEmpty())
         && endingTerm.compareAndSet(ending, 0)) {
-      inputs.accept((core, now) -> core.locks().jobData(now).handleJobsEnded(now, ending));
+      inputs.accept((core, now) ->
+          core.atomics()
+              .afterPlainWrites(now, at -> core.locks().jobData(at).handleJobsEnded(at, ending)));
     }
     for (Duty duty : duties) {
       long left = duty.update(nowNanos);

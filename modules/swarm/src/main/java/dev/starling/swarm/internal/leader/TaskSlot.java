@@ -31,6 +31,9 @@ public final class TaskSlot {
   /** The same if the next term of a shard waits for it. */
   private static final long IN_THE_WAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** How long the end of a term waits for the calls that were made in it. */
+  private static final long CALLS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   /** A run that lasts this long shows that the task works. */
   private static final long WORKS_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -99,7 +102,10 @@ public final class TaskSlot {
       if (!ending && (current.mustEnd() || !current.token().equals(token))) {
         end(current, nowNanos);
       }
-      if (ending && (current.isOver() || isGivenUp(current, nowNanos, token))) {
+      if (ending
+          && (current.isOver()
+              ? !awaitsCalls(current, nowNanos, token)
+              : isGivenUp(current, nowNanos, token))) {
         run = null;
       }
     }
@@ -109,6 +115,14 @@ public final class TaskSlot {
     if (run == null && token != null && !tasks.hasEnded() && mayStart(nowNanos, token)) {
       start(nowNanos, token, guard);
     }
+  }
+
+  /** The handover waits for the calls of a run. Once a new term has begun, they cannot count. */
+  private boolean awaitsCalls(CommanderRun over, long nowNanos, @Nullable Token token) {
+    return (token == null || token.equals(over.token()))
+        && !tasks.hasEnded()
+        && nowNanos - endedNanos < CALLS_NANOS
+        && over.hasOpenCalls();
   }
 
   /** Reports a run that does not end, and returns whether the next one may start beside it. */

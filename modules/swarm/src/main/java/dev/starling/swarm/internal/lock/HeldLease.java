@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.lock;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Claim;
 import dev.starling.core.lock.client.Deadline;
@@ -555,8 +556,17 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
             client.release(now, claim, used, caller);
           }
         };
+    BiConsumer<SwarmCore, Now> afterWrites =
+        (core, now) -> {
+          if (guard == null) {
+            giveBack.accept(core.locks().client(now), now);
+          } else {
+            core.atomics()
+                .afterPlainWrites(now, at -> giveBack.accept(core.locks().client(at), at));
+          }
+        };
     afterCalls(() -> {
-      if (!locks.core.shared().afterShown(() -> locks.input(giveBack))) {
+      if (!locks.core.shared().afterShown(() -> locks.core.input(afterWrites))) {
         settle(false);
       }
     });

@@ -157,7 +157,11 @@ final class OwnedShards implements CommanderTasks.Duty {
     }
     if (!stopped.isEmpty()) {
       locks.core.input((core, now) ->
-          core.locks().shards(now).stopped(now, Objects.requireNonNull(claim), stopped));
+          core.atomics()
+              .afterPlainWrites(
+                  now,
+                  at ->
+                      core.locks().shards(at).stopped(at, Objects.requireNonNull(claim), stopped)));
     }
     return leftNanos;
   }

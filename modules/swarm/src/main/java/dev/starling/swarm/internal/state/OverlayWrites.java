@@ -315,9 +315,6 @@ final class OverlayWrites {
         outcome.drafts.clear(); // The node is closing.
       } else {
         leases = guards.present(index, this);
-        if (!leases.isEmpty()) {
-          delayReleases();
-        }
         index.use().noteWrite();
         if (guards.scoped()) {
           index.use().noteRead();
@@ -332,9 +329,6 @@ final class OverlayWrites {
       outcome.failIfTheNodeEnds();
       return outcome.written;
     }
-
-    /** Lets the releases of its leases wait, if they could otherwise overtake it. */
-    void delayReleases() {}
 
     /** See {@link Action}. */
     abstract @Nullable T perform(TacticalOverlay overlay, Now now);
@@ -452,9 +446,6 @@ final class OverlayWrites {
 
     private long sinceNanos;
 
-    /** Completes when it no longer waits for earlier writes; null if no release waits for that. */
-    private @Nullable CompletableFuture<Boolean> made;
-
     KeyWrite(OverlayKey key, long bytes, List<Draft> drafts, Route route) {
       super(bytes, drafts);
       this.key = key;
@@ -477,26 +468,6 @@ final class OverlayWrites {
     @Override
     public boolean staysPlain() {
       return route != Route.THROUGH_LEADER || !leases.isEmpty();
-    }
-
-    /** Only an earlier write of its key, which has a draft, can hold up a write under a lease. */
-    @Override
-    void delayReleases() {
-      if (route != Route.AT_ONCE && index.hasDraft(key)) {
-        CompletableFuture<Boolean> own = new CompletableFuture<>();
-        made = own;
-        var _ = outcome.call.whenComplete((_, _) -> own.complete(true));
-        index.use().calls().add(own, leases::includes);
-      }
-    }
-
-    @Override
-    void awaitAck(SwarmCore core, Now now) {
-      super.awaitAck(core, now);
-      CompletableFuture<Boolean> own = made;
-      if (own != null) {
-        loop.afterInput(() -> own.complete(true));
-      }
     }
 
     final boolean mayWait(SwarmCore core) {
