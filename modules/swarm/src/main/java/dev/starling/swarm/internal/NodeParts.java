@@ -286,8 +286,7 @@ final class NodeParts {
   /**
    * Creates the API for one group of users.
    *
-   * @param listeners runs their listeners
-   * @param subscribers runs their subscribers of topics
+   * @param listeners runs their listeners and subscribers
    * @param callbacks runs the functions that depend on their calls
    */
   private SwarmViews views(Executor listeners, Executor callbacks, Runnable onTagQuery) {

@@ -112,7 +112,7 @@ class OrderedWritesFaultsTest {
       String victim = List.of(leader, leader, writer, writer, anyBut("")).get(random.nextInt(5));
       String far = leader.equals(writer) ? anyBut(writer) : leader;
       String other = victim.equals(writer) ? far : writer;
-      Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
+      Fault fault = List.of(Fault.values()).get(random.nextInt(Fault.values().length));
       String what = "%s of %s; %s leads, %s writes".formatted(fault, victim, leader, writer);
       map(adder).putIfAbsent(counter, OLD);
       map(adder).putIfAbsent(burst, 0);

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node knows when its start returns. Each node lists only the host {@code a}. */
 class StartedNodeTest {
-  private static final Consumer<SwarmBuilder> PLAIN = _ -> {};
   private static final Consumer<SwarmBuilder> VOTER = it -> it.quorum(Quorum.majorityOf(3));
 
   private final VirtualSwarm swarm = new VirtualSwarm(1, false);
@@ -82,7 +81,7 @@ class StartedNodeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void itKnowsTheMembersTheirRolesAndTheCommander(boolean votes) {
-    Consumer<SwarmBuilder> settings = votes ? VOTER : PLAIN;
+    Consumer<SwarmBuilder> settings = votes ? VOTER : _ -> {};
     add(settings.andThen(it -> it.role(Role.RELAY)), "relay");
     run(settings, "a", "b", "c");
     swarm.start("relay");
@@ -101,7 +100,7 @@ class StartedNodeTest {
   /** Empty data can arrive before the state that says that the peer serves. */
   @Test
   void itKnowsTheMembersIfItsSearchEndsWithTheFirstData() {
-    run(PLAIN, "a", "b");
+    run(_ -> {}, "a", "b");
     add(it -> it.discoveryGrace(ofMillis(1)), "new");
     swarm.link("a", "new").roundTrip(ofMillis(300));
     swarm.start("new");
@@ -111,8 +110,8 @@ class StartedNodeTest {
 
   @Test
   void itFollowsABaseThatWasAloneWithoutABreak() {
-    run(PLAIN, "a");
-    add(PLAIN, "new");
+    run(_ -> {}, "a");
+    add(_ -> {}, "new");
 
     assertTrue(millisToStart("new") <= 100);
     assertEquals(List.of("a COMMANDER", "new WINGMATE"), roles("new"));
@@ -121,8 +120,8 @@ class StartedNodeTest {
 
   @Test
   void itKnowsAMemberThatItCannotConnectTo() {
-    run(PLAIN, "a", "b");
-    add(PLAIN, "new");
+    run(_ -> {}, "a", "b");
+    add(_ -> {}, "new");
     swarm.cut("new", "b");
 
     assertTrue(millisToStart("new") <= 3_100);
@@ -137,12 +136,12 @@ class StartedNodeTest {
 
   @Test
   void itKnowsTheLeavesOfAnotherBase() {
-    run(PLAIN, "a", "b");
+    run(_ -> {}, "a", "b");
     swarm.add("truck");
     swarm.configure("truck", it -> it.leaf(true).discovery("epmd", Map.of("hosts", "b")));
     assertEquals(0, millisToStart("truck"));
     swarm.advance(ofSeconds(10));
-    add(PLAIN, "new");
+    add(_ -> {}, "new");
     swarm.start("new");
 
     assertEquals(NodeStatus.HEALTHY, status("new", "truck"));
@@ -165,8 +164,8 @@ class StartedNodeTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 10})
   void itForgetsAMemberThatHadCrashedBeforeTheyMet(int seconds) {
-    run(PLAIN, "a", "b");
-    add(PLAIN, "new");
+    run(_ -> {}, "a", "b");
+    add(_ -> {}, "new");
     swarm.cut("b", "a");
     swarm.cut("b", "new");
     swarm.kill("b");
@@ -181,9 +180,9 @@ class StartedNodeTest {
   @Test
   @Tag("slow")
   void inALargeSwarmItKnowsAllAndDialsFew() {
-    add(PLAIN, "a", "new");
+    add(_ -> {}, "a", "new");
     swarm.start("a");
-    run(PLAIN, IntStream.range(0, 40).mapToObj(i -> "n" + i).toArray(String[]::new));
+    run(_ -> {}, IntStream.range(0, 40).mapToObj(i -> "n" + i).toArray(String[]::new));
     swarm.advance(ofSeconds(15));
 
     assertTrue(millisToStart("new") <= 100);

@@ -1,6 +1,7 @@
 package dev.starling.testkit.restricted;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -136,7 +137,7 @@ class RestrictedTransactionsTest extends RestrictedFleet {
     swarm.advance(ofSeconds(15));
     int shown = map(TRUCK, "limits").size();
     assertTrue(shown > 0 && shown < KEYS, shown + " keys");
-    swarm.advance(ofSeconds(120));
+    swarm.advance(ofMinutes(2));
     assertMap(map(A, "limits").entries(), "limits", TRUCK);
   }
 

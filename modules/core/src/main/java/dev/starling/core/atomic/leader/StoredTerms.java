@@ -32,12 +32,18 @@ public final class StoredTerms {
   /** A number about the process of an open term. Release 0.12 takes it for a closed term. */
   enum Note {
     /** When leaders began to wait for it, in milliseconds of the swarm's time. */
-    SINCE,
+    SINCE(0),
     /** Its last change, as its own disk has it; the highest count if that disk is gone. */
-    LAST;
+    LAST(-1);
+
+    private final int epoch;
+
+    Note(int epoch) {
+      this.epoch = epoch;
+    }
 
     OverlayKey keyFor(Replica writer) {
-      return AtomicEntries.termKey(-ordinal(), writer);
+      return AtomicEntries.termKey(epoch, writer);
     }
 
     Item about(Replica writer, long number) {

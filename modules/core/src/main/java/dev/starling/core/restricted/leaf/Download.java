@@ -237,8 +237,10 @@ final class Download {
 
   /** Writes of this leaf are about to be confirmed. Values that have arrived before are older. */
   void handleWritten() {
-    held.removeIf(
-        item -> store.unconfirmed(item.key()) instanceof Unconfirmed own && !own.isDelayed());
+    held.removeIf(item -> {
+      Unconfirmed own = store.unconfirmed(item.key());
+      return own != null && !own.isDelayed();
+    });
   }
 
   void handleValues(Now now, FeedMessage.Values values) {

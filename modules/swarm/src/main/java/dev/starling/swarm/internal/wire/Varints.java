@@ -24,7 +24,8 @@ public final class Varints {
 
   /** Writes a signed number to a buffer from {@link ByteBuffer#allocate}. */
   public static void writeSigned(ByteBuffer out, long number) {
-    out.position(write(out.array(), out.position(), toZigzag(number)));
+    int offset = out.arrayOffset();
+    out.position(write(out.array(), offset + out.position(), toZigzag(number)) - offset);
   }
 
   /**
