@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class OpenTransaction {
   private final AtomicClient client;
   private final AtomicCall call;
-  private final long graceNanos;
-  private final long endNanos;
   private final Map<OverlayKey, Turn> turns = new LinkedHashMap<>();
   private final Consumer<@Nullable Map<OverlayKey, Optional<Value.Dictionary>>> values;
 
@@ -68,18 +66,15 @@ public final class OpenTransaction {
     this.client = client;
     this.call = call;
     this.values = values;
-    call.briefEndNanos = now.nanos() + AtomicClient.MOMENT_NANOS;
-    long mostNanos = call.limitWait(now, waitNanos == 0 ? AtomicClient.MOMENT_NANOS : waitNanos);
-    this.graceNanos = Math.min(mostNanos, AtomicClient.MOMENT_NANOS);
-    this.endNanos = now.nanos() + mostNanos;
     this.patienceNanos = client.leaseNanos() / 5;
     if (isOpen()) {
+      call.begin(now, waitNanos == 0 ? AtomicClient.MOMENT_NANOS : waitNanos);
       client.transactions.put(call, this);
     }
   }
 
   private boolean isOpen() {
-    return call.phase != AtomicCall.Phase.ENDED;
+    return call.phase() != AtomicCall.Phase.ENDED;
   }
 
   /**
@@ -123,7 +118,8 @@ public final class OpenTransaction {
 
   private void send(Now now, Write next, List<Step> parts, Ask ask) {
     unanswered = next;
-    long waitNanos = Math.max(endNanos - now.nanos(), Math.max(1, call.limitWait(now, graceNanos)));
+    long graceNanos = Math.min(call.waitNanos, AtomicClient.MOMENT_NANOS);
+    long waitNanos = Math.max(call.waitEndNanos - now.nanos(), Math.max(1, call.limitWait(now, graceNanos)));
     client.writeWithoutTurn(now, next, waitNanos, new Decision(null, null, true, parts), ask);
   }
 
@@ -132,14 +128,14 @@ public final class OpenTransaction {
     giveTurnsBack(now);
     if (hasTime(now)) {
       places = new Places();
-      if (client.park(now, places, endNanos - now.nanos())) {
+      if (client.park(now, places, call.waitEndNanos - now.nanos())) {
         client.room.request(places, keys.size());
       }
     }
   }
 
   private boolean hasTime(Now now) {
-    if (endNanos - now.nanos() <= 0) {
+    if (call.waitEndNanos - now.nanos() <= 0) {
       String why = "other calls have changed its keys for the whole wait";
       fail(now, new LockException(LockException.Reason.TAKEN, why));
     }
@@ -150,7 +146,7 @@ public final class OpenTransaction {
     if (turns.size() == keys.size()) {
       runInTurns(now);
     } else if (hasTime(now)) {
-      long leftNanos = endNanos - now.nanos();
+      long leftNanos = call.waitEndNanos - now.nanos();
       long waitNanos = turns.isEmpty() ? leftNanos : Math.min(leftNanos, patienceNanos);
       Turn next = new Turn(keys.get(turns.size()));
       turns.put(next.key, next);
@@ -204,7 +200,7 @@ public final class OpenTransaction {
   }
 
   private void end(Now now) {
-    call.phase = AtomicCall.Phase.ENDED;
+    call.finish();
     client.transactions.remove(call);
     giveTurnsBack(now);
   }
@@ -299,7 +295,7 @@ public final class OpenTransaction {
       then(now -> {
         wasTaken |= why instanceof LockException e && e.reason() == LockException.Reason.TAKEN;
         boolean hasWaited = !wasGranted && now.nanos() - waitEndNanos >= 0;
-        if (hasWaited && (waitEndNanos - endNanos < 0 || wasTaken)) {
+        if (hasWaited && (waitEndNanos - call.waitEndNanos < 0 || wasTaken)) {
           patienceNanos *= 2;
           takeTurns(now);
         } else {

@@ -281,7 +281,7 @@ public final class OrderedWrites {
 
     /** A run of writes that stay plain is never given to the client. */
     boolean isWithClient() {
-      return phase != Phase.NEW && phase != Phase.ENDED;
+      return phase() != Phase.NEW && phase() != Phase.ENDED;
     }
 
     boolean awaitsLeader() {
