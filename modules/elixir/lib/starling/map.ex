@@ -136,7 +136,8 @@ defmodule Starling.Map do
       #=> {:ok, :paid}
 
   `fun` runs in the calling process, and **runs again** if one of the keys has changed. So act on
-  the result, and not within `fun`. Each run sees a state that has existed. Its result, and what it
+  the result, and not within `fun`. Each run sees a state that has existed, or what unfinished
+  transactions of that node make of one. Its result, and what it
   raises, throws or exits with, passes only once the leader has confirmed what it got. Within `fun`,
   all other uses of shared maps, sets and counters return an error, as do writes to the overlay.
 

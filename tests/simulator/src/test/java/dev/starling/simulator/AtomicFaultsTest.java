@@ -46,6 +46,7 @@ class AtomicFaultsTest {
     assertEquals("", String.join("\n", failures));
     assertTrue(counts.getOrDefault("confirmed", 0) > 150 * SEEDS, counts.toString());
     assertTrue(counts.getOrDefault("bank confirmed", 0) > 40 * SEEDS, counts.toString());
+    assertTrue(counts.getOrDefault("tickets confirmed", 0) > 30 * SEEDS, counts.toString());
     assertTrue(counts.getOrDefault("owned", 0) > 5 * SEEDS, counts.toString());
     assertTrue(SEEDS < 6 || counts.containsKey("OutcomeUnknownException"), counts.toString());
   }

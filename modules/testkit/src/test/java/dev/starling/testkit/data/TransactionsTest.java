@@ -325,13 +325,13 @@ class TransactionsTest extends ThreeVoters {
 
   @Test
   void oneThatIsGivenUpBeforeItLeavesWritesNothing() {
-    swarm.kill("a");
-    swarm.advance(ofSeconds(1));
+    isolate("b");
+    swarm.advance(ofSeconds(10));
     CompletableFuture<Integer> call =
         swarm.node("b").transactAsync(addToBoth("b")).toCompletableFuture();
     swarm.advance(ofMillis(10));
     assertTrue(call.cancel(false));
-    swarm.advance(ofSeconds(30));
+    heal();
     assertEquals(Optional.empty(), map("c").getLatest("n"));
   }
 

@@ -50,7 +50,7 @@ final class Line {
   /** The id of the latest call that counts, or may. */
   long lastCounted;
 
-  /** Whether it has or awaits a turn at the leader. */
+  /** Whether it has or awaits a turn at the leader. Without one, only transactions run. */
   boolean placed;
 
   /** Whether the leader has said that another node has the turn. */
@@ -74,6 +74,9 @@ final class Line {
 
   private long endNanos;
 
+  /** Whether a transaction has had this turn. Its write may fail, so no update builds on it. */
+  private boolean servesOnlyTransactions;
+
   Line(OverlayKey key) {
     this.key = key;
   }
@@ -86,7 +89,15 @@ final class Line {
     writes = 0;
     writtenBytes = 0;
     taken = false;
+    servesOnlyTransactions = false;
     endNanos = now.nanos() + lengthNanos;
+  }
+
+  /** The transaction that runs leaves this value to the next one. */
+  void handleTransaction(Value.@Nullable Dictionary after) {
+    value = after;
+    writes++;
+    servesOnlyTransactions = true;
   }
 
   /** The leader may not know this turn any more. */
@@ -122,6 +133,7 @@ final class Line {
   boolean servesNext(Now now) {
     return wantsTurn()
         && waiting.element().id <= covered
+        && (!servesOnlyTransactions || waiting.element().isOfTransaction())
         && writes < MAX_WRITES
         && (writes == 0 || endNanos - now.nanos() > 0);
   }

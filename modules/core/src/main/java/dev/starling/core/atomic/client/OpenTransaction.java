@@ -9,38 +9,56 @@ import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a transaction through its runs. Each run ends in one write, which the leader makes if all
- * keys have the values that were read. After a conflict, the transaction takes the turns of these
- * keys, so that it is not starved, and in their order, so that there is no deadlock.
+ * keys have the values that were read. If this node knows better already, the transaction takes the
+ * turns of its keys here, and runs on the results of those before it. After a conflict, it takes
+ * them at the leader, so that it is not starved. It does so in their order, against deadlocks.
  *
- * <p><b>Invariant: a run sees only a state that has existed.</b> It reads either a snapshot of this
- * node, or values whose turns it has all at once. If it then needs a further key, it keeps the
- * turns, lets this node {@linkplain #catchUp catch up}, and reads a snapshot again. So it does if
- * one of the turns may have been lost while it waited for the others.
+ * <p><b>Invariant: a run sees one state of this node, or the value of a single key.</b> It never
+ * combines the values of turns, since the leader can take one away without a word. If they differ
+ * from that state, this node first {@linkplain #catchUp catches up}.
  */
 public final class OpenTransaction {
+  /**
+   * What a run reads.
+   *
+   * @param only the one key that it may read; null for all
+   */
+  public record State(
+      Function<OverlayKey, Value.@Nullable Dictionary> entries, @Nullable OverlayKey only) {}
+
   private final AtomicClient client;
   private final AtomicCall call;
   private final Map<OverlayKey, Turn> turns = new LinkedHashMap<>();
-  private final Consumer<@Nullable Map<OverlayKey, Optional<Value.Dictionary>>> values;
+  private final Consumer<State> states;
 
-  /** The keys of the last run, in their order. */
+  /** The parts of the last run, and the keys of the one before it. */
+  private List<Step> parts = List.of();
+
+  private List<OverlayKey> earlier = List.of();
+
+  /** The keys whose turns it takes, in their order, and those for which it asks the leader. */
   private List<OverlayKey> keys = List.of();
 
+  private List<OverlayKey> contested = List.of();
+
+  /** The keys that the last run has read from open writes of this node. */
+  private List<OverlayKey> followed = List.of();
+
+  private int conflicts;
   private @Nullable Write unanswered;
   private @Nullable Places places;
-
-  /** When it asked for the first of its turns. */
-  private long askedNanos;
 
   /** For how long it keeps turns while it waits for a further one. */
   private long patienceNanos;
@@ -55,17 +73,13 @@ public final class OpenTransaction {
    * Begins after the first run. The call is {@linkplain AtomicCall#granted granted} for each
    * further one, and is otherwise used as any other.
    *
-   * @param values gets what the next run reads, just before the grant; null for a snapshot
+   * @param states gets what the next run reads, just before the grant
    */
   public OpenTransaction(
-      Now now,
-      AtomicClient client,
-      AtomicCall call,
-      long waitNanos,
-      Consumer<@Nullable Map<OverlayKey, Optional<Value.Dictionary>>> values) {
+      Now now, AtomicClient client, AtomicCall call, long waitNanos, Consumer<State> states) {
     this.client = client;
     this.call = call;
-    this.values = values;
+    this.states = states;
     this.patienceNanos = client.leaseNanos() / 5;
     if (isOpen()) {
       call.begin(now, waitNanos == 0 ? AtomicClient.MOMENT_NANOS : waitNanos);
@@ -80,38 +94,70 @@ public final class OpenTransaction {
   /**
    * A run has ended.
    *
-   * @param parts one for each key that it has used, in the order of the keys
+   * @param parts one for each key that it has used, in the order of their use
    */
   public void commit(Now now, List<Step> parts) {
     if (!isOpen()) {
       return;
     }
-    keys = parts.stream().map(Step::key).toList();
-    boolean inTurns = !turns.isEmpty() && turns.keySet().containsAll(keys);
-    if (!inTurns && keys.stream().anyMatch(client.plainWrites()::isOpen)) {
-      takeTurns(now); // They come after the plain writes that this node has made before.
+    earlier = this.parts.stream().map(Step::key).toList();
+    this.parts = parts;
+    if (parts.stream().anyMatch(part -> !turns.containsKey(part.key()) && isBlocked(part))) {
+      takeTurns(now);
       return;
     }
-    List<Step> asked =
-        parts.stream()
-            .map(part -> turns.containsKey(part.key()) ? part.asking(Ask.SWAP) : part)
-            .toList();
-    send(now, new Write(false), asked, inTurns ? Ask.SWAP : Ask.TRY);
-    if (inTurns) {
-      giveTurnsBack(now); // They follow the write, so the next holder need not wait for a majority.
+    followed = parts.stream().map(Step::key).filter(client.own::changes).toList();
+    // A turn from the leader has brought the survey, and only a swap is ahead of that turn's end.
+    Ask ask = turnsFromLeader().isEmpty() ? Ask.TRY : Ask.SWAP;
+    send(now, new Write(false), parts.stream().sorted(Comparator.comparing(Step::key)).toList(), ask);
+    client.own.add(this, parts);
+    for (Step part : parts) {
+      Turn turn = turns.get(part.key());
+      if (turn != null) {
+        turn.value = new Decision(part.read(), part.value(), true).after();
+      }
     }
+    giveTurnsBack(now); // They follow the write, so the next holder need not wait for a majority.
+  }
+
+  private boolean isBlocked(Step part) {
+    return client.isBusy(part.key()) || !client.own.holds(part);
   }
 
   /**
-   * A run in turns needs a further key. After any confirmed read, this node has all earlier calls.
-   * A read of the held keys also removes the expired entries that a snapshot would still show.
+   * A key can follow from one that was used before it, as an entry does from a counter. To hold the
+   * entry while waiting for the counter would fail the holder of that, who needs the same entry. So
+   * it takes the keys that two runs have in common, or else those that it has used in their order.
+   * A key that all only read, such as a setting, stays free unless it seems to be the obstacle.
+   */
+  private List<OverlayKey> chooseKeys() {
+    boolean takesAll = conflicts > 1 || parts.stream().noneMatch(Step::changes);
+    List<OverlayKey> common = new ArrayList<>();
+    List<OverlayKey> ascending = new ArrayList<>();
+    for (Step part : parts) {
+      OverlayKey key = part.key();
+      if (takesAll || part.changes() || keys.contains(key) || isBlocked(part)) {
+        if (earlier.contains(key)) {
+          common.add(key);
+        } else if (ascending.isEmpty() || key.compareTo(ascending.getLast()) > 0) {
+          ascending.add(key);
+        }
+      }
+    }
+    return common.isEmpty() ? ascending : common.stream().sorted().toList();
+  }
+
+  private List<Turn> turnsFromLeader() {
+    return turns.values().stream().filter(turn -> turn.isFromLeader).toList();
+  }
+
+  /**
+   * This node lacks what a turn has brought. After any confirmed read, it has all earlier calls. A
+   * read of the held keys also removes the expired entries that it would still show.
    */
   public void catchUp(Now now) {
     if (isOpen()) {
-      List<Step> held =
-          turns.values().stream()
-              .map(turn -> Step.part(turn.key, turn.value, null).asking(Ask.SWAP))
-              .toList();
+      List<Step> held = turnsFromLeader().stream().map(it -> Step.part(it.key, it.value, null)).toList();
       send(now, new Write(true), held, Ask.SWAP);
     }
   }
@@ -126,10 +172,16 @@ public final class OpenTransaction {
   private void takeTurns(Now now) {
     unanswered = null;
     giveTurnsBack(now);
-    if (hasTime(now)) {
+    keys = chooseKeys();
+    if (conflicts == 0) {
+      takeNextTurn(now);
+    } else if (hasTime(now)) {
+      // Those that have failed together share one turn. One for each would cost a round trip.
+      List<OverlayKey> shared = keys.stream().filter(followed::contains).limit(1).toList();
+      contested = conflicts > 1 || shared.isEmpty() ? keys : shared;
       places = new Places();
       if (client.park(now, places, call.waitEndNanos - now.nanos())) {
-        client.room.request(places, keys.size());
+        client.room.request(places, contested);
       }
     }
   }
@@ -154,32 +206,31 @@ public final class OpenTransaction {
     }
   }
 
-  /** A leader takes a turn from a silent holder after two fifths of the lease, without a word. */
   private void runInTurns(Now now) {
-    boolean heldAtOnce =
-        now.nanos() - askedNanos < client.leaseNanos() / 3
-            && turns.values().stream().allMatch(client::trustsTurn);
-    if (heldAtOnce || turns.size() == 1) {
-      Map<OverlayKey, Optional<Value.Dictionary>> read = new HashMap<>();
-      turns.forEach((key, turn) -> read.put(key, Optional.ofNullable(turn.value)));
-      runAgain(read);
+    var entries = client.own.state();
+    List<Turn> held = turnsFromLeader();
+    if (held.stream().allMatch(turn -> Objects.equals(turn.value, entries.apply(turn.key)))) {
+      runAgain(new State(entries, null));
+    } else if (parts.size() == 1) {
+      Value.Dictionary value = held.getFirst().value;
+      runAgain(new State(_ -> value, keys.getFirst()));
     } else {
       catchUp(now);
     }
   }
 
-  private void runAgain(@Nullable Map<OverlayKey, Optional<Value.Dictionary>> read) {
+  private void runAgain(State state) {
     unanswered = null;
-    values.accept(read);
+    states.accept(state);
     call.granted(null);
   }
 
   private void giveTurnsBack(Now now) {
     List<Turn> all = List.copyOf(turns.values());
     turns.clear();
-    all.forEach(turn -> client.giveBack(now, turn));
+    all.forEach(turn -> client.giveBack(now, turn, turn.value));
     if (places != null) {
-      client.giveBack(now, places);
+      client.giveBack(now, places, null);
       client.room.release(places);
       places = null;
     }
@@ -202,6 +253,7 @@ public final class OpenTransaction {
   private void end(Now now) {
     call.finish();
     client.transactions.remove(call);
+    client.own.remove(this);
     giveTurnsBack(now);
   }
 
@@ -261,8 +313,7 @@ public final class OpenTransaction {
     @Override
     protected void granted(Value.@Nullable Dictionary none) {
       then(now -> {
-        client.giveBack(now, this);
-        askedNanos = now.nanos();
+        client.giveBack(now, this, null);
         takeNextTurn(now);
       });
     }
@@ -272,6 +323,7 @@ public final class OpenTransaction {
   private final class Turn extends Part {
     Value.@Nullable Dictionary value;
     boolean wasGranted;
+    boolean isFromLeader;
 
     Turn(OverlayKey key) {
       super(key);
@@ -283,9 +335,20 @@ public final class OpenTransaction {
     }
 
     @Override
+    boolean isOfTransaction() {
+      return true;
+    }
+
+    @Override
+    boolean needsLeader() {
+      return contested.contains(key);
+    }
+
+    @Override
     protected void granted(Value.@Nullable Dictionary present) {
       value = present;
       wasGranted = true;
+      isFromLeader = client.isPlaced(this);
       then(OpenTransaction.this::takeNextTurn);
     }
 
@@ -321,6 +384,8 @@ public final class OpenTransaction {
 
     @Override
     boolean handlesConflict() {
+      conflicts++;
+      client.own.remove(OpenTransaction.this);
       then(OpenTransaction.this::takeTurns);
       return true;
     }
@@ -334,7 +399,7 @@ public final class OpenTransaction {
     protected void done(Now now, VersionVector written) {
       then(later -> {
         if (catchesUp) {
-          runAgain(null);
+          runAgain(new State(client.own.state(), null));
         } else {
           end(later);
           call.done(later, written);

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.LockException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -38,15 +39,22 @@ public final class CallMemory {
    */
   public synchronized Share admit(Object key, long argumentBytes) {
     long more = CALL_BYTES + argumentBytes;
-    long ofKey = byKey.getOrDefault(key, 0L);
-    if (ofKey > 0 && ofKey + more > maxKeyBytes) {
-      throw full("the calls of this node for that key", maxKeyBytes);
-    } else if (bytes > 0 && bytes + more > maxBytes) {
+    long ofKey = checkRoom(key, more);
+    if (bytes > 0 && bytes + more > maxBytes) {
       throw full("the atomic calls of this node", maxBytes);
     }
     byKey.put(key, ofKey + more);
     bytes += more;
     return new Share(key, more, ofKey == 0);
+  }
+
+  /** Returns what the calls of a key take so far. */
+  private long checkRoom(Object key, long more) {
+    long ofKey = byKey.getOrDefault(key, 0L);
+    if (ofKey > 0 && ofKey + more > maxKeyBytes) {
+      throw full("the calls of this node for that key", maxKeyBytes);
+    }
+    return ofKey;
   }
 
   private static LockException full(String what, long limitBytes) {
@@ -57,7 +65,7 @@ public final class CallMemory {
 
   /** What one call holds. */
   public final class Share {
-    private final Object key;
+    private List<?> keys;
     private final long admittedBytes;
     private final boolean first;
 
@@ -65,7 +73,7 @@ public final class CallMemory {
     private long heldBytes;
 
     private Share(Object key, long admittedBytes, boolean first) {
-      this.key = key;
+      this.keys = List.of(key);
       this.admittedBytes = admittedBytes;
       this.first = first;
       this.heldBytes = admittedBytes;
@@ -94,12 +102,34 @@ public final class CallMemory {
       }
     }
 
+    /**
+     * Counts a transaction for the keys that its last run writes, in place of the former ones.
+     *
+     * @throws LockException with the reason {@code FULL} if one of them has no room
+     */
+    public void countFor(List<?> written) {
+      synchronized (CallMemory.this) {
+        if (heldBytes > 0) {
+          leaveKeys();
+          written.forEach(key -> checkRoom(key, admittedBytes));
+          written.forEach(key -> byKey.merge(key, admittedBytes, Long::sum));
+          keys = written;
+        }
+      }
+    }
+
+    private void leaveKeys() {
+      for (Object key : keys) {
+        byKey.computeIfPresent(key, (_, had) -> had == admittedBytes ? null : had - admittedBytes);
+      }
+      keys = List.of();
+    }
+
     /** Gives all back. May be repeated. */
     public void release() {
       synchronized (CallMemory.this) {
         if (heldBytes > 0) {
-          byKey.computeIfPresent(
-              key, (same, had) -> had == admittedBytes ? null : had - admittedBytes);
+          leaveKeys();
           bytes -= heldBytes;
           heldBytes = 0;
         }

@@ -4,6 +4,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.lock.Locks;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,10 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
   void begin(Run run) {
     Map<SharedKey, Value> values = new HashMap<>();
     try {
-      views.forEach(
-          (key, view) -> run.transaction.read(view, key).ifPresent(it -> values.put(key, it)));
+      // Keys that are used in their order get their turns after the first conflict.
+      views.keySet().stream()
+          .sorted(Comparator.comparing(SharedKey::toOverlayKey))
+          .forEach(key -> run.transaction.read(viewOf(key), key).ifPresent(it -> values.put(key, it)));
     } catch (RuntimeException refused) {
       thrown = refused;
       run.end();

@@ -51,7 +51,7 @@ public final class RemoteUpdate extends KeyCall {
         update.ended.exceptionally(
             why -> update.granted.completeExceptionally(update.explain(why)));
     var _ = update.ownCopy();
-    if (update.admit(update.place, 0) != null) {
+    if (update.admit(update.key, 0) != null) {
       update.request(waitNanos, false);
     }
     return update;

@@ -71,7 +71,7 @@ final class RuleCall<R extends @Nullable Object> extends ResultCall<R> {
   @Override
   void start(long waitNanos) {
     Value.Dictionary read = ownCopy();
-    CallMemory.Share admitted = admit(place, rule.argumentBytes());
+    CallMemory.Share admitted = admit(key, rule.argumentBytes());
     if (admitted == null) {
       return;
     } else if (!rule.kind().isRepeatable() || !admitted.isFirst()) {

@@ -4,21 +4,20 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.client.AtomicClient;
 import dev.starling.core.atomic.client.OpenTransaction;
+import dev.starling.core.atomic.client.OpenTransaction.State;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.port.Now;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
-import dev.starling.crdt.CausalStore;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Has the function of a transaction run as often as its {@link OpenTransaction} asks. */
 abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
-  /** Ends a run that has read the values of turns, and needs a further key. */
+  /** Ends a run that has read the value of its turn, and needs a further key. */
   private static final class NeedsSnapshot extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -33,8 +32,8 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
   /** The settings of the view with the strongest acknowledgement. */
   private volatile OverlayWrites acks;
 
-  /** What the next run reads; null for a snapshot. */
-  private volatile @Nullable Map<OverlayKey, Optional<Value.Dictionary>> turns;
+  /** What the next run reads. It keeps an old store, so it goes when that run begins. */
+  private volatile @Nullable State next;
 
   /** Belongs to the event loop. */
   private @Nullable OpenTransaction open;
@@ -51,18 +50,20 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
   final void start(long waitNanos) {
     this.waitNanos = waitNanos;
     if (admit(this, 0) != null) {
-      begin(new Run(true));
+      begin(new Run(new State(data.index().snapshot().store()::get, null), true));
     }
   }
 
   @Override
   final void turn(Value.@Nullable Dictionary present) {
-    begin(new Run(false));
+    State state = Objects.requireNonNull(next);
+    next = null;
+    begin(new Run(state, false));
   }
 
   final OpenTransaction open(AtomicClient client, Now now) {
     if (open == null) {
-      open = new OpenTransaction(now, client, this, waitNanos, values -> turns = values);
+      open = new OpenTransaction(now, client, this, waitNanos, state -> next = state);
     }
     return open;
   }
@@ -70,15 +71,13 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
   /** One run, and the state that it sees. */
   final class Run implements TransactionRun.Reads {
     final TransactionRun transaction = new TransactionRun(this);
-    private final @Nullable Map<OverlayKey, Optional<Value.Dictionary>> held = turns;
-    private final CausalStore<OverlayKey, Value.Dictionary> snapshot =
-        data.index().snapshot().store();
-
+    private final State state;
     private final boolean isFirst;
     private volatile @Nullable Thread runner = Thread.currentThread();
     private boolean needsSnapshot;
 
-    private Run(boolean isFirst) {
+    private Run(State state, boolean isFirst) {
+      this.state = state;
       this.isFirst = isFirst;
       thrown = null;
     }
@@ -87,11 +86,12 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
     void end() {
       runner = null;
       List<Step> parts = transaction.parts(thrown == null);
+      List<OverlayKey> written = parts.stream().filter(Step::changes).map(Step::key).toList();
       if (needsSnapshot) {
         submit((client, now) -> open(client, now).catchUp(now));
       } else if (isFirst && parts.isEmpty()) {
         TransactionCall.this.end(null);
-      } else if (mayCommit(AtomicMessage.bytesOf(parts), parts.stream().anyMatch(Step::changes))) {
+      } else if (mayCommit(AtomicMessage.bytesOf(parts), written)) {
         submit((client, now) -> open(client, now).commit(now, parts));
       }
     }
@@ -107,7 +107,7 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
       }
       Deciding.checkKeyOfTransaction(data.index(), place);
       OverlayKey id = place.toOverlayKey();
-      if (held != null && !held.containsKey(id)) {
+      if (state.only() != null && !id.equals(state.only())) {
         needsSnapshot = true;
         throw new NeedsSnapshot();
       }
@@ -115,8 +115,7 @@ abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R>
       if (view.writes().ack().compareTo(acks.ack()) > 0) {
         acks = view.writes();
       }
-      Value.Dictionary entry =
-          held == null ? snapshot.get(id) : held.getOrDefault(id, Optional.empty()).orElse(null);
+      Value.Dictionary entry = state.entries().apply(id);
       return SharedEntry.of(entry) == null ? null : entry;
     }
   }

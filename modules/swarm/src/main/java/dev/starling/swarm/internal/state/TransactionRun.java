@@ -11,11 +11,11 @@ import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Transaction;
 import dev.starling.swarm.internal.host.OwnerChanges;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what one run of a transaction reads and writes. */
@@ -29,7 +29,7 @@ final class TransactionRun implements Transaction, OwnerChanges {
   }
 
   private final Reads reads;
-  private final Map<OverlayKey, Step> parts = new TreeMap<>();
+  private final Map<OverlayKey, Step> parts = new LinkedHashMap<>();
   private long readBytes;
   private long writtenBytes;
 
@@ -37,9 +37,7 @@ final class TransactionRun implements Transaction, OwnerChanges {
     this.reads = reads;
   }
 
-  /**
-   * Returns a part for each key, in their order. Without its writes, it only confirms the reads.
-   */
+  /** Returns a part for each key, as they were used. Without writes, they confirm the reads. */
   List<Step> parts(boolean writes) {
     return parts.values().stream()
         .map(part -> writes ? part : Step.part(part.key(), part.read(), null))

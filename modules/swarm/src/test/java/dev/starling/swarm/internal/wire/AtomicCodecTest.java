@@ -71,7 +71,7 @@ class AtomicCodecTest {
         List.of(new LeaseId(LeaseId.Kind.SHARD, -4, 9), new LeaseId(LeaseId.Kind.JOB, 7, 0));
     Step swap = new Step(Ask.SWAP, 2, KEY, 8, 1, ONE, AtomicMessage.REMOVAL, leases, List.of());
     Step transaction =
-        transaction(Step.part(KEY, ONE, null), Step.part(OTHER, null, ONE).asking(Ask.SWAP));
+        transaction(Step.part(KEY, ONE, null), new Step(Ask.TRY, 0, OTHER, 0, 0, null, ONE));
     OverlayException full = new OverlayException(OverlayException.Reason.FULL, "no room");
     for (Message message :
         List.of(
@@ -106,7 +106,7 @@ class AtomicCodecTest {
             new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, many, List.of()),
             transaction(Step.part(KEY, null, ONE), Step.part(KEY, null, null)),
             transaction(Step.part(KEY, null, ONE), Step.part(AtomicEntries.HEAD, null, ONE)),
-            transaction(Step.part(KEY, null, ONE).asking(Ask.WRITE)),
+            transaction(new Step(Ask.WRITE, 0, KEY, 0, 0, null, ONE)),
             transaction(
                 IntStream.rangeClosed(0, AtomicMessage.MAX_PARTS)
                     .mapToObj(i -> Step.part(keyOf("k" + i), null, ONE))
