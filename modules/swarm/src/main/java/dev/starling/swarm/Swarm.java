@@ -154,8 +154,9 @@ public interface Swarm extends AutoCloseable {
    * @param wait begins after the first run, and limits the further ones and the confirmation
    * @param function runs on the calling thread, and <b>runs again</b> if one of its keys has
    *     changed. So act on its result, and not within it. Each run sees a state that has existed,
-   *     or what unfinished transactions of this node make of one. Only a result or an exception whose reads are confirmed passes, and after an exception
-   *     nothing is written. A run can end early by an {@link Error}, which it need not handle
+   *     or what unfinished transactions of this node make of one. Only a result or an exception
+   *     whose reads are confirmed passes, and after an exception nothing is written. A run can end
+   *     early by an {@link Error}, which it need not handle
    * @throws IllegalStateException if the function uses a map, set or counter of this node other
    *     than through its {@link Transaction}, or writes to the overlay
    */

@@ -83,7 +83,9 @@ class BusyKeysTest extends ThreeVoters {
   void thoseOfOneNodeShareATurnAfterAConflict(String entries) {
     long began = millis();
     assertNumbered(
-        IntStream.range(0, 300).mapToObj(i -> takeNumber(List.of("a", "b", "c").get(i % 3), entries)).toList());
+        IntStream.range(0, 300)
+            .mapToObj(i -> takeNumber(List.of("a", "b", "c").get(i % 3), entries))
+            .toList());
     assertTrue(millis() - began <= 1_000, millis() - began + " ms");
   }
 

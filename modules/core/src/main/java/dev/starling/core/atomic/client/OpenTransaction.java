@@ -109,7 +109,11 @@ public final class OpenTransaction {
     followed = parts.stream().map(Step::key).filter(client.own::changes).toList();
     // A turn from the leader has brought the survey, and only a swap is ahead of that turn's end.
     Ask ask = turnsFromLeader().isEmpty() ? Ask.TRY : Ask.SWAP;
-    send(now, new Write(false), parts.stream().sorted(Comparator.comparing(Step::key)).toList(), ask);
+    send(
+        now,
+        new Write(false),
+        parts.stream().sorted(Comparator.comparing(Step::key)).toList(),
+        ask);
     client.own.add(this, parts);
     for (Step part : parts) {
       Turn turn = turns.get(part.key());
@@ -157,7 +161,8 @@ public final class OpenTransaction {
    */
   public void catchUp(Now now) {
     if (isOpen()) {
-      List<Step> held = turnsFromLeader().stream().map(it -> Step.part(it.key, it.value, null)).toList();
+      List<Step> held =
+          turnsFromLeader().stream().map(it -> Step.part(it.key, it.value, null)).toList();
       send(now, new Write(true), held, Ask.SWAP);
     }
   }
@@ -165,7 +170,8 @@ public final class OpenTransaction {
   private void send(Now now, Write next, List<Step> parts, Ask ask) {
     unanswered = next;
     long graceNanos = Math.min(call.waitNanos, AtomicClient.MOMENT_NANOS);
-    long waitNanos = Math.max(call.waitEndNanos - now.nanos(), Math.max(1, call.limitWait(now, graceNanos)));
+    long waitNanos =
+        Math.max(call.waitEndNanos - now.nanos(), Math.max(1, call.limitWait(now, graceNanos)));
     client.writeWithoutTurn(now, next, waitNanos, new Decision(null, null, true, parts), ask);
   }
 

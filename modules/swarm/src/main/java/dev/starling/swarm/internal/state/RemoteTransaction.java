@@ -59,7 +59,8 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
       // Keys that are used in their order get their turns after the first conflict.
       views.keySet().stream()
           .sorted(Comparator.comparing(SharedKey::toOverlayKey))
-          .forEach(key -> run.transaction.read(viewOf(key), key).ifPresent(it -> values.put(key, it)));
+          .forEach(
+              key -> run.transaction.read(viewOf(key), key).ifPresent(it -> values.put(key, it)));
     } catch (RuntimeException refused) {
       thrown = refused;
       run.end();
