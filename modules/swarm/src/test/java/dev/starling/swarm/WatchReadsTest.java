@@ -190,7 +190,7 @@ class WatchReadsTest {
   }
 
   @Test
-  void aListenerIsNotToldOfItsOwnRefusedWrite() throws InterruptedException {
+  void aListenerThatRepeatsARefusedWriteIsToldAgainOnlyOnce() throws InterruptedException {
     watch();
     try (Lease lease = node.lock("l").withoutSharedData().acquire(Duration.ofSeconds(30))) {
       map().ownedBy(lease).update("p/k", _ -> 2);
@@ -201,7 +201,13 @@ class WatchReadsTest {
             read("get", "p/k");
             assertThrows(CompletionException.class, () -> put("k", 3));
           };
-      assertEquals(List.of(), after(repairs));
+      Runnable twice =
+          () -> {
+            repairs.run();
+            once = repairs;
+          };
+      assertEquals(List.of(new Change<>("p/k", 2, 2)), after(twice));
+      assertEquals(List.of(), after(() -> {}));
     }
   }
 }

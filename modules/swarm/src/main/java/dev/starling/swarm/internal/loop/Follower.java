@@ -27,6 +27,9 @@ public interface Follower {
   /** That work is about to list or count the entries whose ids start with a text. */
   void handleListing(String start);
 
+  /** Returns whether that work handles a key again although its stored value is the same. */
+  boolean isRetelling();
+
   /** The writes that {@link SharedIndex#awaitDrafts} has found are stored or refused. */
   void handleSettled();
 

@@ -85,7 +85,7 @@ final class Followers {
   /**
    * Tells the followers of a key that readers may have seen another value than the stored one.
    *
-   * @param author has written that value in vain. If it were told, it would do so again for ever
+   * @param author has written that value in vain when it was told again, and would go on for ever
    */
   void mark(
       OverlayKey key, @Nullable Value before, @Nullable Value after, @Nullable Follower author) {
