@@ -9,11 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Records whether the discovery strategies work. */
 public final class DiscoveryStatus {
+  /** The strategies that ask a service, whose failure does not show that there are no members. */
+  private static final String SERVICES = "(dns|kubernetes|tailscale)(#\\d+)?";
+
   private final Problems problems;
   private final EventSink events;
   private final Map<String, StrategyStatus> strategies = new LinkedHashMap<>();
@@ -21,8 +25,8 @@ public final class DiscoveryStatus {
   /** The strategies whose first search has no result yet. */
   private final Set<String> searching = new HashSet<>();
 
-  /** The strategies that ask a service for the members, and have never had an answer. */
-  private final Set<String> unread = new LinkedHashSet<>();
+  /** Those of the {@link #SERVICES} that have never had an answer. */
+  private final SequencedSet<String> unread = new LinkedHashSet<>();
 
   private long failures;
 
@@ -34,13 +38,9 @@ public final class DiscoveryStatus {
   /** A strategy has begun its first search. */
   public void handleSearching(String strategy) {
     searching.add(strategy);
-  }
-
-  /**
-   * A strategy asks a service for the members, so its failure does not show that there are none.
-   */
-  public void handleAsksForList(String strategy) {
-    unread.add(strategy);
+    if (strategy.matches(SERVICES)) {
+      unread.add(strategy);
+    }
   }
 
   /** The service of a strategy has answered, if only that it knows no such name. */
@@ -50,10 +50,7 @@ public final class DiscoveryStatus {
 
   /** Returns a strategy that has asked for its list, and has never had an answer; or null. */
   public @Nullable String unreadList() {
-    return unread.stream()
-        .filter(name -> searching.contains(name) || problems.has(ProblemCause.DISCOVERY, name))
-        .findFirst()
-        .orElse(null);
+    return unread.isEmpty() ? null : unread.getFirst();
   }
 
   public boolean isSearching() {

@@ -104,11 +104,6 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
   }
 
   @Override
-  public void asksForList(String strategy) {
-    loop.input((core, _) -> core.discovery().handleAsksForList(strategy));
-  }
-
-  @Override
   public void answered(String strategy) {
     loop.input((core, _) -> core.discovery().handleAnswered(strategy));
   }

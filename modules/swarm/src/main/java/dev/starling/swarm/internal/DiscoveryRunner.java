@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class DiscoveryRunner implements AutoCloseable {
   private static final Logger LOG = System.getLogger("dev.starling.discovery");
 
-  /** The strategies that ask a service for the members. */
-  private static final Set<String> SERVICES = Set.of("dns", "kubernetes", "tailscale");
-
   private final List<DiscoveryStrategy.Running> running = new ArrayList<>();
 
   /** Receives the results of strategies. Called from any thread. */
@@ -52,10 +49,7 @@ final class DiscoveryRunner implements AutoCloseable {
 
     void searching(String strategy);
 
-    /** The strategy asks a service for the members. */
-    void asksForList(String strategy);
-
-    /** That service has answered. */
+    /** The service that the strategy asks for the members has answered. */
     void answered(String strategy);
 
     /** The strategy reports only nodes of this swarm. */
@@ -124,9 +118,6 @@ final class DiscoveryRunner implements AutoCloseable {
       int number = started.merge(strategy.name(), 1, Integer::sum);
       String label = number == 1 ? strategy.name() : strategy.name() + "#" + number;
       reports.succeeded(label);
-      if (SERVICES.contains(strategy.name())) {
-        reports.asksForList(label);
-      }
       try {
         running.add(strategy.start(new Context(strategy, label, place, reports)));
       } catch (DiscoveryException e) {

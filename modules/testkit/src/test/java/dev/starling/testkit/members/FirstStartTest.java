@@ -52,7 +52,7 @@ class FirstStartTest {
     input(
         node,
         (core, now) -> {
-          core.discovery().handleAsksForList("dns");
+          core.discovery().handleSearching("dns");
           core.discovery().handleFailed(now, "dns", "no answer");
         });
   }
