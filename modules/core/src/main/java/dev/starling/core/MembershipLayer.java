@@ -112,6 +112,7 @@ final class MembershipLayer {
             network.connector,
             view,
             coordination.topology,
+            coordination.comms,
             network.output);
     this.lifecycle =
         new Lifecycle(

@@ -162,7 +162,7 @@ public final class VirtualSwarm {
   /**
    * Starts nodes, without any earlier state unless they have a data directory. Has no effect on
    * nodes that already run. The virtual time then advances for as long as {@link
-   * SwarmBuilder#start} would wait: until all but leaves have the shared data. A join-only node
+   * SwarmBuilder#start} would wait: until all but leaves know their swarm. A join-only node
    * that has not found its swarm by the end of its search goes on waiting, unready, after this call
    * has returned.
    *

@@ -159,6 +159,12 @@ public final class CommsManager implements Protocol {
     relays.setDistant(distant);
   }
 
+  /** A peer has named members when this node started. It is their first relay. */
+  public void handleIntroduced(Now now, String peer, List<CommsMessage.Neighbor> members) {
+    relays.routes().assumeLinks(peer, members);
+    relays.changed(now);
+  }
+
   /** Returns the route to a node through others; null if there is none. */
   public @Nullable Route routeTo(String node) {
     return relays.routeTo(node);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,6 +191,14 @@ final class Routes {
     known.version = Math.max(known.version, message.version());
     known.incoming.clear();
     return true;
+  }
+
+  /** Sets the links that count for a neighbor until its own list arrives. */
+  void assumeLinks(String neighbor, List<Neighbor> links) {
+    NeighborLinks known = reports.computeIfAbsent(neighbor, _ -> new NeighborLinks());
+    if (known.links.isEmpty() && known.freshness != Freshness.CURRENT) {
+      known.links = links.stream().collect(Collectors.toMap(Neighbor::node, link -> link));
+    }
   }
 
   void handleDisconnected(String neighbor) {

@@ -19,6 +19,7 @@ final class Attempts {
 
   private int count;
   private boolean retriedAtOnce;
+  private boolean isStalled;
   private @Nullable DialFailure failure;
   private @Nullable String refusal;
   private @Nullable Long dialedNanos;
@@ -32,6 +33,7 @@ final class Attempts {
 
   void handleFailed(DialFailure cause) {
     failure = cause;
+    isStalled = cause == DialFailure.STALLED || (isStalled && cause == DialFailure.TIMEOUT);
     refusal = cause == DialFailure.SUPERSEDED ? refusal : null;
   }
 
@@ -42,6 +44,7 @@ final class Attempts {
   void handleConnected(Now now) {
     connectedNanos = now.nanos();
     failure = null;
+    isStalled = false;
   }
 
   void handleAnswered(Now now) {
@@ -109,6 +112,11 @@ final class Attempts {
   /** Returns whether the last dial failed in a way that the end of an outage may cure. */
   boolean isOutOfReach() {
     return failure != null && failure.mayBeOutage();
+  }
+
+  /** Returns whether a handshake has stalled. In a jam, the next dials may not get that far. */
+  boolean isStalled() {
+    return isStalled;
   }
 
   /** Returns whether a handshake has succeeded, and the node has neither answered nor refused. */

@@ -671,7 +671,7 @@ public final class Connector implements PeerListener, Timed {
         if (each.attempts.isUnanswered()) {
           return true;
         }
-        stalled += each.attempts.failure() == DialFailure.STALLED ? 1 : 0;
+        stalled += each.attempts.isStalled() ? 1 : 0;
       }
     }
     return isEmpty && stalled > candidates.connected().filter(Candidate::isListed).count();

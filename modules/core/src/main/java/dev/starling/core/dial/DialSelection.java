@@ -59,11 +59,11 @@ public final class DialSelection {
     }
   }
 
-  /** Dials a stranger that is known to be needed, without the delay of a first dial. */
-  public void hurry(Now now, String node) {
+  /** Sets the delay of a stranger's first dial. The end of another one's can shorten it. */
+  public void delayFirstDial(Now now, String node, long delayNanos) {
     Candidate candidate = candidates.get(node);
     if (candidate != null && candidate.isIdle() && candidate.isUntriedStranger()) {
-      candidate.dialAt(now.nanos());
+      candidate.dialAt(now.nanos() + delayNanos);
     }
   }
 

@@ -26,6 +26,9 @@ public final class Arrival {
   /** How long members have to answer. A firewall may keep them from this node for good. */
   private static final long ANSWER_NANOS = 3_000_000_000L;
 
+  /** Their time if dials are slow. It suffices for those to which a faster path leads. */
+  private static final long BRIEF_ANSWER_NANOS = 1_000_000_000L;
+
   /** How long the list of members may take. On a radio, that of a large swarm needs seconds. */
   private static final long LIST_NANOS = 15_000_000_000L;
 
@@ -145,7 +148,7 @@ public final class Arrival {
             sessions.unrestricted().stream()
                 .filter(Session::isGreeted)
                 .forEach(each -> unheard.add(each.node()));
-            endNanos = now.nanos() + ANSWER_NANOS;
+            endNanos = now.nanos() + (awaitsOnlySlowDials(now) ? BRIEF_ANSWER_NANOS : ANSWER_NANOS);
             yield Phase.MEMBERS;
           }
           case MEMBERS -> {
@@ -155,6 +158,13 @@ public final class Arrival {
           }
           case PROPOSALS, DONE -> Phase.DONE;
         };
+  }
+
+  private boolean awaitsOnlySlowDials(Now now) {
+    Participation own = topology.participation(now);
+    return introductions.dialNanos() > ANSWER_NANOS
+        && !own.lacksCommanderOfOthers()
+        && unheard.stream().noneMatch(node -> sessions.isConnected(node) && isAnswering(own, node));
   }
 
   private boolean lacksVoters() {

@@ -5,7 +5,9 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.dial.Connector;
+import dev.starling.core.message.CommsMessage.Neighbor;
 import dev.starling.core.message.JoinMessage;
 import dev.starling.core.message.MemberRecord.Seniority;
 import dev.starling.core.monitor.NodeMonitor;
@@ -19,6 +21,7 @@ import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.ViewConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +34,19 @@ public final class Introductions implements PeerListener {
   /** An answer within this time shows a network that takes all handshakes at once. */
   private static final long QUICK_NANOS = 100_000_000;
 
+  /** A slow link is measured for 5 s before it relays anything, and lists of links take longer. */
+  private static final long SLOW_GRACE_NANOS = 15_000_000_000L;
+
+  /** About how many round trips a dial and the first messages take. */
+  private static final int DIAL_TRIPS = 6;
+
   private final String self;
   private final Sessions sessions;
   private final NodeMonitor monitor;
   private final Connector connector;
   private final PartialView view;
   private final TopologyManager topology;
+  private final CommsManager comms;
   private final ProtocolEffects effects;
 
   /** A member that had ended when it was named goes down within this time. */
@@ -62,6 +72,7 @@ public final class Introductions implements PeerListener {
       Connector connector,
       PartialView view,
       TopologyManager topology,
+      CommsManager comms,
       ProtocolEffects effects) {
     this.self = self;
     this.doubtNanos = 2 * downAfter.toNanos();
@@ -70,6 +81,7 @@ public final class Introductions implements PeerListener {
     this.connector = connector;
     this.view = view;
     this.topology = topology;
+    this.comms = comms;
     this.effects = effects;
   }
 
@@ -114,6 +126,15 @@ public final class Introductions implements PeerListener {
   /** Returns the members that the answer has called healthy; none before the answer. */
   List<String> healthy() {
     return healthy;
+  }
+
+  /** Returns how long a dial takes on a path like that of the answer; 0 without an answer. */
+  long dialNanos() {
+    return answeredNanos == null ? 0 : DIAL_TRIPS * (answeredNanos - askedNanos);
+  }
+
+  private boolean isQuick() {
+    return dialNanos() < DIAL_TRIPS * QUICK_NANOS;
   }
 
   /** This node has met an older swarm, whose members it has yet to ask for. */
@@ -167,22 +188,44 @@ public final class Introductions implements PeerListener {
     answeredNanos = now.nanos();
     healthy =
         members.stream().filter(each -> !each.suspect()).map(JoinMessage.Member::node).toList();
-    boolean isQuick =
-        now.nanos() - askedNanos < QUICK_NANOS && members.size() < ViewConfig.DEFAULT.maxFullMesh();
+    long graceNanos = isQuick() ? 0 : SLOW_GRACE_NANOS;
+    List<String> others = new ArrayList<>();
+    List<Neighbor> relayed = new ArrayList<>();
     for (JoinMessage.Member member : members) {
       String node = member.node();
       if (node.equals(self) || sessions.isConnected(node)) {
         continue;
       }
       // No other node can reach a BEAM node for this one, so only its own answer lists it.
-      if (!member.isBeam() && monitor.indirect().handleIntroduced(now, member, from)) {
+      if (!member.isBeam() && monitor.indirect().handleIntroduced(now, member, from, graceNanos)) {
         topology.handleIntroduced(member);
-      }
-      if (!view.isActive()) {
-        connector.handleReachable(now, node);
-        if (isQuick) {
-          connector.selection().hurry(now, node);
+        if (!member.suspect()) {
+          relayed.add(new Neighbor(node, member.incarnation(), member.creation(), 0, null));
         }
+      }
+      others.add(node);
+    }
+    if (view.isActive()) {
+      return;
+    }
+    if (members.size() < ViewConfig.DEFAULT.maxFullMesh()) {
+      comms.handleIntroduced(now, from, relayed);
+      dial(now, others);
+    } else {
+      others.forEach(node -> connector.handleReachable(now, node));
+    }
+  }
+
+  /** Many handshakes at once would jam a radio before this node knows that it must take turns. */
+  private void dial(Now now, List<String> nodes) {
+    int added = 0;
+    for (String node : nodes) {
+      boolean isPlanned = connector.isCandidate(node);
+      connector.handleReachable(now, node);
+      if (isQuick()) {
+        connector.selection().delayFirstDial(now, node, 0);
+      } else if (!isPlanned) {
+        connector.selection().delayFirstDial(now, node, added++ / 2 * dialNanos());
       }
     }
   }

@@ -106,9 +106,10 @@ public final class IndirectHealth {
   /**
    * A peer has named a member when this node started. That counts as one sign of life.
    *
+   * @param graceNanos for how long it owes no further sign, unless it is suspect
    * @return whether it was added; false if this node knows better
    */
-  public boolean handleIntroduced(Now now, JoinMessage.Member named, String peer) {
+  public boolean handleIntroduced(Now now, JoinMessage.Member named, String peer, long graceNanos) {
     String node = named.node();
     if (members.get(node) != null || ignores(node) || ended.contains(now, node, named.creation())) {
       return false;
@@ -117,6 +118,9 @@ public final class IndirectHealth {
     MonitoredNode member = members.get(node);
     if (member != null && named.suspect()) {
       monitor.setStatus(now, member, NodeStatus.SUSPECT);
+    } else if (member != null) {
+      member.silence.beginAt(now.nanos() + graceNanos);
+      monitor.changed(member);
     }
     return member != null;
   }

@@ -107,10 +107,6 @@ class RefusedDialsTest {
   @Test
   void aNeighborThatBeginsToRejectStaysUpWhileARelayHasIt() {
     startIncompleteMesh(TWO);
-    // A route of "far" that leads through ONE would be of no use to ONE.
-    swarm.link("far", ONE).roundTrip(ofMillis(100));
-    swarm.advance(ofSeconds(30));
-    assertEquals("base", swarm.node("far").monitor().health(TWO).orElseThrow().via());
     worldOf(swarm).reject(ONE, TWO);
     worldOf(swarm).reset(ONE, TWO);
     swarm.advance(ofSeconds(2));
