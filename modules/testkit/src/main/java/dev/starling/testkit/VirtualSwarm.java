@@ -162,9 +162,9 @@ public final class VirtualSwarm {
   /**
    * Starts nodes, without any earlier state unless they have a data directory. Has no effect on
    * nodes that already run. The virtual time then advances for as long as {@link
-   * SwarmBuilder#start} would wait: until all but leaves know their swarm. A join-only node
-   * that has not found its swarm by the end of its search goes on waiting, unready, after this call
-   * has returned.
+   * SwarmBuilder#start} would wait: until all but leaves know their swarm. A join-only node that
+   * has not found its swarm by the end of its search goes on waiting, unready, after this call has
+   * returned.
    *
    * @throws SwarmException if a node gives up; it is closed then
    */
