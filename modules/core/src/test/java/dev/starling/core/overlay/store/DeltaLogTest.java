@@ -57,6 +57,28 @@ class DeltaLogTest {
     assertNotSame(ahead.get(0), lacking(records, store, behind), "the oldest batch is dropped");
   }
 
+  /** The result of an atomic call has such entries. */
+  @Test
+  void smallEntriesBesideLargeOnesDoNotEndABatchThatIsOutdated() {
+    DeltaLog records = new DeltaLog(1_000, 10_000_000);
+    CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
+    Value.Dictionary large = OverlayBench.value("x".repeat(1_000));
+    for (int i = 1; i <= 400; i++) {
+      var value = Delta.of(store.put(SELF, i, new OverlayKey(OverlayKind.ENTITY, "e" + i % 50), large));
+      OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "note" + i);
+      var note = Delta.of(store.apply(value).put(SELF, i, key, Value.map(Map.of())));
+      Delta.Builder<OverlayKey, Value.Dictionary> both = new Delta.Builder<>();
+      both.add(value);
+      both.add(note);
+      Delta<OverlayKey, Value.Dictionary> delta = both.build();
+      records.add(store.vector(), delta);
+      store = store.apply(delta);
+    }
+
+    long changes = lacking(records, store, VersionVector.EMPTY).delta().spans().getFirst().upTo();
+    assertTrue(changes > 2 * 350, "the batch skips all but the last values, but has " + changes);
+  }
+
   /** Adds a write to the log, and returns the store with that write. */
   private static CausalStore<OverlayKey, Value.Dictionary> write(
       DeltaLog records,
