@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Three voters and a restricted leaf go from the last release to this one and back, one at a time.
@@ -91,22 +90,25 @@ class RollingUpgradeTest {
     }
   }
 
-  /** A call succeeds before there is a commander if both survivors run this release. */
+  /** A node leads before it commands if both survivors run this release. */
   private void killLeader(Elixir app, Epmd epmd) throws IOException {
     String leader = node(VOTERS.getFirst()).get("/api/v1/topology").path("commander").asString();
     List<String> others = VOTERS.stream().filter(name -> !name.equals(leader)).toList();
+    StarlingProcess survivor = node(others.getFirst());
+    long waitsBefore = loggedWaits(survivor);
     node(leader).close();
     Await.until(leader + " has ended", BOUND, () -> !node(leader).process().isAlive());
-    StarlingProcess survivor = node(others.getFirst());
     survivor.awaitStatus(leader, "down", BOUND);
     countRound(app);
     if (others.stream().allMatch(name -> THIS.equals(builds.get(name)))) {
-      JsonNode voters = survivor.get("/api/v1/voters");
-      assertTrue(voters.path("commander").isNull(), voters::toString);
-      assertTrue(others.contains(voters.path("leader").asString("")), voters::toString);
+      Await.until("one has led early", BOUND, () -> loggedWaits(survivor) > waitsBefore);
       quickFailovers++;
     }
     start(leader, Objects.requireNonNull(builds.get(leader)), epmd);
+  }
+
+  private static long loggedWaits(StarlingProcess node) {
+    return node.output().lines().filter(line -> line.contains("leads, and commands once")).count();
   }
 
   private void countRound(Elixir app) {
@@ -135,7 +137,7 @@ class RollingUpgradeTest {
 
   /** Writes on each node and from Elixir, and checks that all agree and have refused nothing. */
   private void checkSwarm(Elixir app) throws Exception {
-    Await.until("all voters are present, under one commander", BOUND, this::hasCommander);
+    Await.until("all voters are ready, under one commander", BOUND, this::hasCommander);
     for (StarlingProcess node : nodes.values()) {
       String key = rounds + "-" + node.name();
       Await.until(
@@ -162,7 +164,8 @@ class RollingUpgradeTest {
       commanders.add(node(name).get("/api/v1/topology").path("commander").asString(""));
       List<String> seats =
           node(name).get("/api/v1/voters").path("seats").findValuesAsString("state");
-      if (!seats.equals(List.of("present", "present", "present"))) {
+      if (!seats.equals(List.of("present", "present", "present"))
+          || node(name).metric("starling_ready") == 0) {
         return false;
       }
     }
