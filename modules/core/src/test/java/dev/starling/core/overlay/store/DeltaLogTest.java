@@ -64,7 +64,8 @@ class DeltaLogTest {
     CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
     Value.Dictionary large = OverlayBench.value("x".repeat(1_000));
     for (int i = 1; i <= 400; i++) {
-      var value = Delta.of(store.put(SELF, i, new OverlayKey(OverlayKind.ENTITY, "e" + i % 50), large));
+      var value =
+          Delta.of(store.put(SELF, i, new OverlayKey(OverlayKind.ENTITY, "e" + i % 50), large));
       OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "note" + i);
       var note = Delta.of(store.apply(value).put(SELF, i, key, Value.map(Map.of())));
       Delta.Builder<OverlayKey, Value.Dictionary> both = new Delta.Builder<>();
