@@ -10,8 +10,8 @@ import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -323,7 +323,7 @@ final class LockBenchmark {
               .contains("Mode: leader")) {
             return server;
           }
-        } catch (ConnectException _) {
+        } catch (IOException _) {
           // Its JVM is still starting.
         }
       }
