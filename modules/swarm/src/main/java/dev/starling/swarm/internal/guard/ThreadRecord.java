@@ -223,6 +223,7 @@ final class ThreadRecord {
     if (spans.isEmpty()) {
       return List.of();
     }
+    keepGuarded(written);
     Stream<Hold> narrow =
         written.stream()
             .flatMap(uses::of)
@@ -232,6 +233,15 @@ final class ThreadRecord {
             .filter(it -> !hasLeaseAfter(caller instanceof Client ? it.firstTick : it.toldTick()))
             .filter(it -> named.stream().noneMatch(it::isToldBefore));
     return Stream.concat(whole.stream(), narrow).distinct().toList();
+  }
+
+  /** A holder may write while the news of its loss is on its way, and repeat that afterwards. */
+  private void keepGuarded(List<OverlayKey> written) {
+    List<Span> told =
+        whole.stream().filter(it -> it.toldTick() != 0).map(ThreadRecord::afterLoss).toList();
+    if (!told.isEmpty()) {
+      written.forEach(key -> uses.add(key, new Use(0, told)));
+    }
   }
 
   synchronized boolean hasLeaseAfter(long tick) {
