@@ -16,6 +16,7 @@ class Store {
   /** @type {Record<string, any> | null} Figures of all other nodes; null if `nodes` and `absent` are complete. */
   totals = null;
   topology = null;
+  /** @type {{wanted: number, seats: {node: string, state: string}[], leader?: string | null} | null} */
   voters = null;
   overlay = new Overlay();
   log = new EventLog();
