@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -190,7 +191,7 @@ class CallbackThreadsTest {
       throws Exception {
     CompletableFuture<Value> end = new CompletableFuture<>();
     CountDownLatch begun = new CountDownLatch(CALLBACKS);
-    Lease held = node.lock("l").acquire(ofMillis(10_000));
+    Lease held = node.lock("l").acquire(ofSeconds(10));
     node.expose("t", "pending", (_, _) -> end);
     node.expose(
         "t",
@@ -202,7 +203,11 @@ class CallbackThreadsTest {
             case "lock" -> {
               var lock = node.lock("l").asLock();
               lock.lock();
-              lock.unlock();
+              try {
+                end.join();
+              } finally {
+                lock.unlock();
+              }
             }
             default -> map.update("k", _ -> end.thenApply(_ -> 1).join());
           }
@@ -232,7 +237,7 @@ class CallbackThreadsTest {
   }
 
   private CompletableFuture<Value> call(String function) {
-    return node.call(node.self().name(), "t", function, List.of(), ofMillis(20_000))
+    return node.call(node.self().name(), "t", function, List.of(), ofSeconds(20))
         .toCompletableFuture();
   }
 }
