@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class CallsDuringCloseTest {
   @Test
-  void atomicCallsWorkAfterPlainWritesHaveEnded() throws Exception {
+  void anAcceptedCallIsFinishedAndALaterOneIsRefused() throws Exception {
     try (Swarm node =
         Swarm.builder()
             .name("a@127.0.0.1")
@@ -34,7 +35,9 @@ class CallsDuringCloseTest {
       Thread closing = Thread.ofPlatform().start(node::close);
       try {
         Await.until("plain writes are refused", () -> refusesWrites(map));
-        assertEquals(Optional.of(1), map.take("claim"));
+        LockException refused = assertThrows(LockException.class, () -> map.take("claim"));
+        assertEquals(LockException.Reason.UNAVAILABLE, refused.reason());
+        assertEquals(Optional.of(1), map.get("claim"));
       } finally {
         gate.complete(2);
         closing.join();

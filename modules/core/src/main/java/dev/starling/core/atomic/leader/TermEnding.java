@@ -141,7 +141,7 @@ final class TermEnding {
       }
       return ("atomic calls fail, because %s has crashed as a leader that wrote in the way of"
               + " release 0.11, and its last writes could bring removed keys back. %s, or wait for"
-              + " %d min")
+              + " %s min")
           .formatted(node, cure, Math.ceilDiv(leftMillis(now, writer), 60_000));
     }
     return null;
