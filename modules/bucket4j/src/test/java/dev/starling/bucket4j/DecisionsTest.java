@@ -44,6 +44,7 @@ class DecisionsTest extends SimulatedBuckets {
   @Test
   void aCallThatIsGivenUpDuringAnElectionSpendsNoToken() {
     assertTrue(bucket("b", "acme").tryConsume(1));
+    swarm.stop("c"); // The election waits for its vote.
     swarm.kill("a");
     swarm.advance(Duration.ofMillis(500));
     CompletableFuture<Boolean> admitted =
@@ -54,6 +55,7 @@ class DecisionsTest extends SimulatedBuckets {
             .build("acme", () -> CompletableFuture.completedFuture(limit(20, ofDays(100))))
             .tryConsume(5);
     assertTrue(admitted.complete(false));
+    swarm.resume("c");
     swarm.advance(ofSeconds(15));
     assertEquals(19, bucket("c", "acme").getAvailableTokens());
   }
