@@ -181,6 +181,16 @@ class ReadingTest {
       assertThat(page.locator("#locks-doubt"))
           .hasText(Pattern.compile("As of \\d+ s ago: there is no commander."));
       assertThat(names).hasText("job-599");
+
+      stub.voters =
+          """
+          {"wanted":3,"seats":[],"leader":"b@h","advice":"no commander: b@h leads"}\
+          """;
+      stub.locks = "[" + lock.formatted(5_990) + "]";
+      assertThat(names).hasText("job-5990");
+      assertThat(page.locator("#locks-doubt")).isHidden();
+      assertThat(page.locator("#commander")).hasText("none");
+      assertThat(page.locator("#voters-advice")).containsText("b@h leads");
     }
   }
 

@@ -149,6 +149,25 @@ class ScreenTest {
   }
 
   @Test
+  void aLeaderThatDoesNotCommandYetIsNamed() {
+    SwarmModel model =
+        new SwarmModel(
+            "http://127.0.0.1:4040",
+            ModelReader.report(
+                Fixture.json("{'name':'c@10.0.0.3','kind':'starling','role':'wingmate'}"),
+                Fixture.json("[]"),
+                Fixture.json("{'commander':null,'quorum':{'size':2,'have':2,'met':true}}"),
+                Fixture.json("[]"),
+                Fixture.json("{'leader':'b@10.0.0.2','commander':null,'seats':[]}")),
+            NOW);
+
+    String screen = draw(model, new Controls(), 80, 24, NOW);
+
+    assertTrue(
+        screen.contains("no commander: b@10.0.0.2 leads, and waits for the last lease"), screen);
+  }
+
+  @Test
   void replicasAreNamedByTheirHosts() {
     String node =
         "{'name':'shop@10.0.0.1','kind':'starling','startedAt':%d,'uptimeMs':0,'role':'commander',"
