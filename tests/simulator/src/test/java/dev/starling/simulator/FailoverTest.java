@@ -235,6 +235,25 @@ class FailoverTest {
     assertFalse(held.isCurrent(), "two holders");
   }
 
+  /** Only d and e owe a anything. d restarts after its vote for b, before it hears who has won. */
+  @Test
+  void aVoterThatRestartsDuringTheElectionKeepsItsDebt() {
+    begin(5, ofSeconds(30));
+    swarm.cut("a", "b");
+    swarm.cut("a", "c");
+    swarm.advance(ofSeconds(40));
+    for (String node : List.of("b", "c", "e")) {
+      lose(node, (to, message) -> to.equals("d") && isNewsOfWinner(message));
+    }
+    refuseFirst("d", "e");
+    swarm.kill("d");
+    List.of("b", "c", "e").forEach(node -> lose(node, (_, _) -> false));
+    Starts.begin(swarm, "d");
+
+    assertTrue(swarm.advanceUntil(() -> commanderOn("b").equals("b"), ofMinutes(1)));
+    assertEquals("", commanderOn("a"), "two commanders");
+  }
+
   @Test
   void aRestartedVoterIsReadyAtOnceAndSoIsARestartedLeader() {
     begin(3, LEASE);

@@ -203,6 +203,15 @@ class DebtsTest {
   }
 
   @Test
+  void aVoterThatRestartsBeforeItHasTheSetOfTheWinnerOwesWhenItRenewsItsVote() {
+    Vote stored = new Vote(TERM, "b", 1, LEASE.toMillis(), 'm', THREE);
+    SeatsBench bench = new SeatsBench(3, stored, LockKeeper.NONE);
+    bench.joinElder("b", 1);
+    renewWaiting(bench, "b", TERM);
+    assertEquals(BOUND, lastDebt(bench));
+  }
+
+  @Test
   void aCandidateOfProtocol3GetsNoVoteWhileADebtRuns() {
     SeatsBench bench = SeatsBench.restarted(THREE, LockKeeper.NONE);
     bench.node.older.add("b");
