@@ -26,6 +26,13 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-testkit</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-testkit</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

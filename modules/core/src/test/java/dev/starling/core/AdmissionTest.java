@@ -44,7 +44,9 @@ class AdmissionTest {
   private void join(String node) {
     bench.connect(node, 1);
     bench.receive(
-        node, new SessionMessage.Hello(1_000, OptionalLong.empty(), "test", Feature.wireNames()));
+        node,
+        new SessionMessage.Hello(
+            1_000, OptionalLong.empty(), "test", Feature.wireNames(), "", null, null));
   }
 
   private void receiveState(String from, VersionVector vector) {

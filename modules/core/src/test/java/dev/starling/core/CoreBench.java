@@ -201,7 +201,7 @@ final class CoreBench implements Transport, EventSink {
   }
 
   void hello(String node, long incarnation, OptionalLong seen) {
-    receive(node, new SessionMessage.Hello(incarnation, seen, "test", List.of()));
+    receive(node, new SessionMessage.Hello(incarnation, seen, "test", List.of(), "", null, null));
   }
 
   void receive(String from, Message message) {

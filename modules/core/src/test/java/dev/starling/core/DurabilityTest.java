@@ -128,7 +128,8 @@ class DurabilityTest {
             .handleMessage(
                 now,
                 PEER,
-                new SessionMessage.Hello(3, OptionalLong.empty(), "test", List.of("overlay"))));
+                new SessionMessage.Hello(
+                    3, OptionalLong.empty(), "test", List.of("overlay"), "", null, null)));
     bench.input((core, now) ->
         core.sessions()
             .handleMessage(

@@ -315,7 +315,14 @@ class FleetStepsTest {
       List<SendOutcome> outcomes = new ArrayList<>();
       for (Vehicle vehicle : depot.vehicles) {
         first.step((core, now) ->
-            core.comms().send(now, vehicle.name, Value.of(1), Priority.CRITICAL, outcomes::add));
+            core.comms()
+                .send(
+                    now,
+                    vehicle.name,
+                    Value.of(1),
+                    Priority.CRITICAL,
+                    CommsManager.NO_LIFETIME,
+                    outcomes::add));
       }
       return outcomes;
     }

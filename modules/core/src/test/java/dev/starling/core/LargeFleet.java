@@ -52,7 +52,9 @@ final class LargeFleet {
   void joinBase(String node, String... features) {
     base.connect(node, 1);
     base.receive(
-        node, new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(features)));
+        node,
+        new SessionMessage.Hello(
+            1, OptionalLong.empty(), "test", List.of(features), "", null, null));
     base.pong(node);
   }
 

@@ -51,7 +51,9 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
   private static void join(CoreBench bench) {
     bench.connect(B, 1);
     bench.receive(
-        B, new SessionMessage.Hello(1_000, OptionalLong.empty(), "", Feature.wireNames()));
+        B,
+        new SessionMessage.Hello(
+            1_000, OptionalLong.empty(), "", Feature.wireNames(), "", null, null));
   }
 
   @Test

@@ -52,7 +52,13 @@ class OutboxDeliveryTest {
       bench.receive(
           PEER,
           new SessionMessage.Hello(
-              other.creation * 1_000, OptionalLong.empty(), "test", Feature.wireNames()));
+              other.creation * 1_000,
+              OptionalLong.empty(),
+              "test",
+              Feature.wireNames(),
+              "",
+              null,
+              null));
     }
 
     void step(Side other) {

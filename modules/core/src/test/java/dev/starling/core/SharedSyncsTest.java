@@ -59,7 +59,9 @@ class SharedSyncsTest {
   private void join(String node) {
     bench.connect(node, 3);
     bench.receive(
-        node, new SessionMessage.Hello(3, OptionalLong.empty(), "test", Feature.wireNames()));
+        node,
+        new SessionMessage.Hello(
+            3, OptionalLong.empty(), "test", Feature.wireNames(), "", null, null));
     bench.receive(
         node, new OverlayMessage.State(true, VersionVector.EMPTY, 0, bench.now().epochMillis()));
   }

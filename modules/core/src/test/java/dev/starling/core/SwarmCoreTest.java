@@ -64,7 +64,7 @@ class SwarmCoreTest {
     assertEquals(
         List.of(
             new SessionMessage.Hello(
-                CoreBench.INCARNATION, OptionalLong.empty(), "test", features)),
+                CoreBench.INCARNATION, OptionalLong.empty(), "test", features, "", null, null)),
         bench.sentTo(B));
   }
 
@@ -431,7 +431,9 @@ class SwarmCoreTest {
   void theHelloContainsTheIncarnationOfANodeThatLeft() {
     bench.connect(B, 1);
     bench.receive(
-        B, new SessionMessage.Hello(77, OptionalLong.empty(), "test", List.of("topology")));
+        B,
+        new SessionMessage.Hello(
+            77, OptionalLong.empty(), "test", List.of("topology"), "", null, null));
     bench.receive(
         B,
         new TopologyMessage.State(

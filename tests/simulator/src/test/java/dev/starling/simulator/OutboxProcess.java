@@ -1,6 +1,7 @@
 package dev.starling.simulator;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Commander;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The outbox of a simulated process, with a handler that takes time and can be interrupted. */
 final class OutboxProcess implements Observer, CoreAccess {
@@ -128,5 +130,25 @@ final class OutboxProcess implements Observer, CoreAccess {
   @Override
   public void after(Duration delay, Runnable task) {
     throw new UnsupportedOperationException("an outbox sets no timer");
+  }
+
+  @Override
+  public @Nullable Commander leader() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String quorumRefusal() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String lockRefusal() {
+    return null;
+  }
+
+  @Override
+  public boolean followsStore() {
+    return false;
   }
 }

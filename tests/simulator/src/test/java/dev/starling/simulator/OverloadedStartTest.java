@@ -9,6 +9,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.Message;
@@ -103,7 +104,13 @@ class OverloadedStartTest {
         CoreInput.of(CoreInput.Kind.SEND, to),
         (core, now) ->
             core.comms()
-                .send(now, to, Value.of(1), Priority.CRITICAL, end -> outcomes.add(end.kind())));
+                .send(
+                    now,
+                    to,
+                    Value.of(1),
+                    Priority.CRITICAL,
+                    CommsManager.NO_LIFETIME,
+                    end -> outcomes.add(end.kind())));
     world.advance(Duration.ofSeconds(9));
     return outcomes;
   }

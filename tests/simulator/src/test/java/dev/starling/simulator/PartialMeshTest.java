@@ -12,6 +12,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.overlay.WriteCallback;
@@ -59,7 +60,10 @@ class PartialMeshTest {
           .requireProcess("a")
           .input(
               CoreInput.of(CoreInput.Kind.SEND, "b"),
-              (core, now) -> core.comms().send(now, "b", Value.of("hi"), priority, last::add));
+              (core, now) ->
+                  core.comms()
+                      .send(
+                          now, "b", Value.of("hi"), priority, CommsManager.NO_LIFETIME, last::add));
     }
     plain.advance(Duration.ofSeconds(2));
     assertTrue(last.contains(SendOutcome.DELIVERED), last.toString());
@@ -129,7 +133,14 @@ class PartialMeshTest {
         .input(
             CoreInput.of(CoreInput.Kind.SEND, "b"),
             (core, now) ->
-                core.comms().send(now, "b", Value.of("hi"), Priority.CRITICAL, last::add));
+                core.comms()
+                    .send(
+                        now,
+                        "b",
+                        Value.of("hi"),
+                        Priority.CRITICAL,
+                        CommsManager.NO_LIFETIME,
+                        last::add));
     plain.advance(Duration.ofSeconds(3));
     assertEquals(List.of(SendOutcome.DELIVERED), last);
   }
@@ -194,7 +205,14 @@ class PartialMeshTest {
         .input(
             CoreInput.of(CoreInput.Kind.SEND, "d"),
             (core, now) ->
-                core.comms().send(now, "d", Value.of("hi"), Priority.CRITICAL, last::add));
+                core.comms()
+                    .send(
+                        now,
+                        "d",
+                        Value.of("hi"),
+                        Priority.CRITICAL,
+                        CommsManager.NO_LIFETIME,
+                        last::add));
     plain.advance(Duration.ofSeconds(3));
     assertEquals(List.of(SendOutcome.DELIVERED), last);
     assertTrue(plain.health("a", "e").isEmpty(), "a node four links away is in the list");

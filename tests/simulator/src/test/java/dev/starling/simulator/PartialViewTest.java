@@ -16,6 +16,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.DurableAcks;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.CommsMessage;
@@ -496,7 +497,9 @@ class PartialViewTest {
         .requireProcess("n0")
         .input(
             CoreInput.of(CoreInput.Kind.SEND, to),
-            (core, now) -> core.comms().send(now, to, Value.of(1), priority, outcome -> {}));
+            (core, now) ->
+                core.comms()
+                    .send(now, to, Value.of(1), priority, CommsManager.NO_LIFETIME, outcome -> {}));
   }
 
   private void write(String node) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.world.CoreInput;
@@ -95,7 +96,14 @@ class TrafficTest {
             CoreInput.of(CoreInput.Kind.SEND, "late"),
             (core, now) ->
                 others.forEach(node ->
-                    core.comms().send(now, node, Value.of(1), Priority.NORMAL, outcome -> {})));
+                    core.comms()
+                        .send(
+                            now,
+                            node,
+                            Value.of(1),
+                            Priority.NORMAL,
+                            CommsManager.NO_LIFETIME,
+                            outcome -> {})));
     swarm.advance(Duration.ofSeconds(8));
 
     assertEquals(0, poorLinksOf("late"));

@@ -213,16 +213,9 @@ public final class CommsManager implements Protocol {
   /**
    * Sends a value to a node.
    *
+   * @param lifetimeNanos a message that is not critical is dropped if it cannot leave in that time
    * @param last called once with the final outcome, possibly within this call
    * @return the first outcome
-   */
-  public SendOutcome send(Now now, String node, Value body, Priority priority, Completion last) {
-    return send(now, node, body, priority, NO_LIFETIME, last);
-  }
-
-  /**
-   * Same as {@link #send(Now, String, Value, Priority, Completion)}, and drops a message that is
-   * not critical if it cannot leave in time.
    */
   public SendOutcome send(
       Now now, String node, Value body, Priority priority, long lifetimeNanos, Completion last) {

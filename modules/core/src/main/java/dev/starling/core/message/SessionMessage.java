@@ -52,11 +52,6 @@ public sealed interface SessionMessage extends Message {
       this(ProtocolNumber.CURRENT, incarnation, seen, release, features, swarm, labels, leaf);
     }
 
-    /** Creates the hello of a node whose swarm has no name. */
-    public Hello(long incarnation, OptionalLong seen, String release, List<String> features) {
-      this(incarnation, seen, release, features, "", null, null);
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.range("protocol", protocol, ProtocolNumber.UNNUMBERED, Integer.MAX_VALUE);

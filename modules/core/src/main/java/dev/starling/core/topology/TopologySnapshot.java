@@ -9,7 +9,6 @@ import dev.starling.core.api.Voters;
 import dev.starling.core.slice.LazyList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,21 +42,8 @@ public final class TopologySnapshot {
    *     it does not command
    * @param voters number of voters that this node can reach, including itself
    * @param safe whether any two quorums share a voter
+   * @param seats the names of the voters, and why nobody commands
    */
-  public TopologySnapshot(
-      String self,
-      Quorum quorum,
-      @Nullable Commander commander,
-      long untilNanos,
-      long[] supportUntilNanos,
-      List<TopologyNode> members,
-      int voters,
-      boolean safe) {
-    this(
-        self, quorum, commander, untilNanos, supportUntilNanos, members, voters, safe, Voters.NONE);
-  }
-
-  /** Creates a snapshot that also names the voters. The other parameters are as above. */
   public TopologySnapshot(
       String self,
       Quorum quorum,
@@ -77,19 +63,6 @@ public final class TopologySnapshot {
     this.members = members instanceof LazyList ? members : List.copyOf(members);
     this.voters = voters;
     this.safe = safe;
-  }
-
-  /** Returns the snapshot of a node that knows no other yet. */
-  public static TopologySnapshot empty(String self, Quorum quorum) {
-    return new TopologySnapshot(
-        self,
-        quorum,
-        null,
-        0,
-        new long[0],
-        List.of(new TopologyNode(self, Role.WINGMATE, OptionalLong.empty())),
-        1,
-        quorum.isSafe(1));
   }
 
   /** Returns the commander, or null if none is known. */

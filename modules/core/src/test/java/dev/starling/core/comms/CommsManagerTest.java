@@ -33,7 +33,7 @@ class CommsManagerTest {
   private final Pair.Node a = world.node("a", 10, CommsConfig.DEFAULT);
 
   private SendOutcome send(Value body, Priority priority, Completion last) {
-    return a.comms.send(world.now(), "b", body, priority, last);
+    return a.comms.send(world.now(), "b", body, priority, CommsManager.NO_LIFETIME, last);
   }
 
   @Test
@@ -46,7 +46,13 @@ class CommsManagerTest {
     assertEquals(10_000, a.comms.links().get(0).queued());
     assertEquals(
         SendOutcome.QUEUED,
-        a.comms.send(world.now(), "c", Value.of(1), Priority.CRITICAL, Completion.IGNORED));
+        a.comms.send(
+            world.now(),
+            "c",
+            Value.of(1),
+            Priority.CRITICAL,
+            CommsManager.NO_LIFETIME,
+            Completion.IGNORED));
   }
 
   @Test
@@ -115,13 +121,26 @@ class CommsManagerTest {
     Value large = Value.of("x".repeat(1_000_000));
     List<SendOutcome> outcomes = new ArrayList<>();
     for (String to : List.of("p", "q", "r")) {
-      outcomes.add(c.comms.send(world.now(), to, large, Priority.CRITICAL, Completion.IGNORED));
+      outcomes.add(
+          c.comms.send(
+              world.now(),
+              to,
+              large,
+              Priority.CRITICAL,
+              CommsManager.NO_LIFETIME,
+              Completion.IGNORED));
     }
     assertEquals(List.of(SendOutcome.QUEUED, SendOutcome.QUEUED, FULL), outcomes);
     world.advance(60_000);
     assertEquals(
         SendOutcome.QUEUED,
-        c.comms.send(world.now(), "r", large, Priority.CRITICAL, Completion.IGNORED));
+        c.comms.send(
+            world.now(),
+            "r",
+            large,
+            Priority.CRITICAL,
+            CommsManager.NO_LIFETIME,
+            Completion.IGNORED));
   }
 
   @Test
@@ -136,7 +155,8 @@ class CommsManagerTest {
     for (int i = 0; i < 5; i++) {
       for (Pair.Node sender : List.of(d, e)) {
         Value body = Value.of("x".repeat(200_000));
-        sender.comms.send(world.now(), "c", body, Priority.CRITICAL, ended::add);
+        sender.comms.send(
+            world.now(), "c", body, Priority.CRITICAL, CommsManager.NO_LIFETIME, ended::add);
       }
     }
     world.deliver();
@@ -175,7 +195,8 @@ class CommsManagerTest {
     send(Value.of(1), Priority.CRITICAL, Completion.IGNORED);
     send(Value.of(1), Priority.LOW, Completion.IGNORED);
     a.comms.handleConnected(world.now(), "c", PeerKind.BEAM, 0, 1);
-    a.comms.send(world.now(), "c", Value.of(1), Priority.HIGH, Completion.IGNORED);
+    a.comms.send(
+        world.now(), "c", Value.of(1), Priority.HIGH, CommsManager.NO_LIFETIME, Completion.IGNORED);
     assertEquals(
         Map.of(
             Priority.CRITICAL, new MessageCounts(0, 0, 1, 1),

@@ -33,7 +33,7 @@ class CriticalRoomTest {
             .topics()
             .send(world.now(), to, body, 1, bytes, priority, CommsManager.NO_LIFETIME, ended::add);
       } else {
-        a.comms.send(world.now(), to, body, priority, ended::add);
+        a.comms.send(world.now(), to, body, priority, CommsManager.NO_LIFETIME, ended::add);
       }
     }
     assertEquals(List.of(SendOutcome.rejected(SendOutcome.Reason.QUEUE_FULL)), ended);
@@ -67,14 +67,15 @@ class CriticalRoomTest {
       Pair.Node flooder = world.node("f" + i, 30, CommsConfig.DEFAULT);
       world.connect(flooder, b);
       for (int n = 0; n < 500; n++) {
-        flooder.comms.send(world.now(), "b", body, CRITICAL, Completion.IGNORED);
+        flooder.comms.send(
+            world.now(), "b", body, CRITICAL, CommsManager.NO_LIFETIME, Completion.IGNORED);
       }
       world.advance(1);
       world.deliver();
     }
     world.connect(a, b);
     for (int n = 0; n < 5; n++) {
-      a.comms.send(world.now(), "b", body, CRITICAL, Completion.IGNORED);
+      a.comms.send(world.now(), "b", body, CRITICAL, CommsManager.NO_LIFETIME, Completion.IGNORED);
     }
     world.deliver();
 

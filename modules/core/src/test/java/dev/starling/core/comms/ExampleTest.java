@@ -81,10 +81,22 @@ class ExampleTest {
     List<SendOutcome> last = new ArrayList<>();
     assertEquals(
         SendOutcome.SENT,
-        drone.send(now, "tower", Value.of("landing"), Priority.CRITICAL, last::add));
+        drone.send(
+            now,
+            "tower",
+            Value.of("landing"),
+            Priority.CRITICAL,
+            CommsManager.NO_LIFETIME,
+            last::add));
     assertEquals(
         SendOutcome.dropped(SendOutcome.Reason.LINK_POOR),
-        drone.send(now, "tower", Value.of("a picture"), Priority.LOW, Completion.IGNORED));
+        drone.send(
+            now,
+            "tower",
+            Value.of("a picture"),
+            Priority.LOW,
+            CommsManager.NO_LIFETIME,
+            Completion.IGNORED));
 
     toTower.forEach(message -> tower.handleMessage(now, "drone", message));
     SwarmEvent.MessageReceived received =

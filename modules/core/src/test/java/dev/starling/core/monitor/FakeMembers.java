@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.OptionalLong;
@@ -40,5 +41,41 @@ public class FakeMembers implements MembershipView {
   @Override
   public List<NodeHealth> snapshot(Now now) {
     return List.of();
+  }
+
+  @Override
+  public long roundTripNanos(String node) {
+    return 0;
+  }
+
+  @Override
+  public boolean isSuspect(String node) {
+    return false;
+  }
+
+  @Override
+  public boolean isBeam(String node) {
+    return false;
+  }
+
+  @Override
+  public List<NodeHealth> withoutLeaves(Now now) {
+    return snapshot(now);
+  }
+
+  @Override
+  public List<NodeHealth> mayBeUnrestricted(Now now) {
+    return snapshot(now);
+  }
+
+  @Override
+  public boolean hasManyLeaves() {
+    return false;
+  }
+
+  @Override
+  public int countLive(Now now) {
+    return (int)
+        snapshot(now).stream().filter(member -> member.status() != NodeStatus.DOWN).count();
   }
 }

@@ -13,7 +13,8 @@ class PeerCommitsTest {
   private final PeerCommits commits = new PeerCommits();
 
   private void greet(String node, long incarnation, String release) {
-    commits.handleHello(node, new Hello(incarnation, OptionalLong.empty(), release, List.of()));
+    commits.handleHello(
+        node, new Hello(incarnation, OptionalLong.empty(), release, List.of(), "", null, null));
   }
 
   @Test

@@ -630,7 +630,7 @@ public final class SimulatedProcess implements Transport {
     if (lost.test(target, intended)) {
       return null;
     }
-    Message message = world.electionBug().sent(this, target, intended);
+    Message message = world.tampering().sent(this, target, intended);
     pings += message instanceof SessionMessage.Ping ? 1 : 0;
     for (Observer observer : observers) {
       observer.messageSent(target, message);

@@ -9,6 +9,7 @@ import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Vote;
+import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.slice.Slices;
 import dev.starling.core.topology.TopologyConfig;
@@ -68,11 +69,11 @@ public final class World {
   private final Map<String, Long> diedNanos = new HashMap<>();
   private Rights rights = Rights.ALL;
   private Function<String, ViewConfig> views = node -> ViewConfig.DEFAULT;
-  private ElectionBug electionBug = ElectionBug.NONE;
+  private Tampering tampering = new Tampering() {};
   private Collection<String> staticHosts = processes.keySet();
   private HealthConfig health = HealthConfig.DEFAULT;
   private @Nullable Duration lease;
-  private @Nullable LeaseServer leases;
+  private @Nullable Function<SimulatedProcess, LeasePort> leases;
   private boolean joinOnly;
   private boolean pacing = true;
   private Slices slices = Slices.DEFAULT;
@@ -204,7 +205,7 @@ public final class World {
         lease,
         joinOnly,
         /* discovers= */ true,
-        leases == null ? null : leases.portOf(process));
+        leases == null ? null : leases.apply(process));
   }
 
   /** Sets the lease of processes that start from now on. */
@@ -213,8 +214,8 @@ public final class World {
   }
 
   /** Sets where processes that start from now on keep the commander's lease; null for voters. */
-  public void setLeases(@Nullable LeaseServer server) {
-    leases = server;
+  public void setLeases(@Nullable Function<SimulatedProcess, LeasePort> ports) {
+    leases = ports;
   }
 
   /** Sets whether processes that start from now on refuse to found a swarm. */
@@ -293,12 +294,12 @@ public final class World {
   }
 
   /** Gives the bug to every process that starts from now on. */
-  public void plant(ElectionBug bug) {
-    electionBug = bug;
+  public void plant(Tampering bug) {
+    tampering = bug;
   }
 
-  ElectionBug electionBug() {
-    return electionBug;
+  Tampering tampering() {
+    return tampering;
   }
 
   List<Observer> createObservers(SimulatedProcess process) {
@@ -461,7 +462,15 @@ public final class World {
             this, name, setup, creation, disk.kept(), disk.journal(), random.split());
     processes.put(name, process);
     alive.add(creation);
-    electionBug.begin(process);
+    process.input(
+        CoreInput.TIMER,
+        (core, now) ->
+            core.handle(
+                tampering.startOf(now),
+                (self, then) -> {
+                  self.topology().handleDiscoveryStarted(then);
+                  self.advance(then);
+                }));
     Leaf leaf = leaves.get(name);
     if (setup != null) {
       process.input(

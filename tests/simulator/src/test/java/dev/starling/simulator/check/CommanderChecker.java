@@ -2,8 +2,11 @@ package dev.starling.simulator.check;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.Voters;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.TopologyMessage;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,7 +142,17 @@ public final class CommanderChecker {
     ProcessChecker(SimulatedProcess self) {
       this.self = self;
       this.startNanos = self.world().nowNanos();
-      this.snapshot = TopologySnapshot.empty(self.node(), quorum);
+      this.snapshot =
+          new TopologySnapshot(
+              self.node(),
+              quorum,
+              null,
+              0,
+              new long[0],
+              List.of(new TopologyNode(self.node(), Role.WINGMATE, OptionalLong.empty())),
+              1,
+              quorum.isSafe(1),
+              Voters.NONE);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
@@ -105,6 +106,7 @@ public final class CommsChecker implements Observer {
                 to,
                 MessageLog.body(sent.number, bytes),
                 priority,
+                CommsManager.NO_LIFETIME,
                 last -> completed(sent, last));
     SendOutcome first = sent.first;
     if (first.reason() == SendOutcome.Reason.QUEUE_FULL) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
@@ -52,7 +53,9 @@ class IdleLinksTest {
         .requireProcess(to.equals("a") ? "b" : "a")
         .input(
             CoreInput.of(CoreInput.Kind.SEND, to),
-            (core, now) -> core.comms().send(now, to, body, Priority.HIGH, outcome -> {}));
+            (core, now) ->
+                core.comms()
+                    .send(now, to, body, Priority.HIGH, CommsManager.NO_LIFETIME, outcome -> {}));
   }
 
   private Observer observe(SimulatedProcess process) {

@@ -54,24 +54,16 @@ public interface CoreAccess {
   TopologySnapshot topology();
 
   /** Returns the node that grants locks and orders calls, also before it commands; or null. */
-  default @Nullable Commander leader() {
-    return null;
-  }
+  @Nullable Commander leader();
 
   /** Returns why this node refuses work that relies on one commander; otherwise null. */
-  default @Nullable String quorumRefusal() {
-    return null;
-  }
+  @Nullable String quorumRefusal();
 
   /** The same for locks and shards, which a fixed quorum refuses, too. */
-  default @Nullable String lockRefusal() {
-    return null;
-  }
+  @Nullable String lockRefusal();
 
   /** Returns whether a lease store chooses the commander. */
-  default boolean followsStore() {
-    return false;
-  }
+  boolean followsStore();
 
   /** Throws an {@link IllegalStateException} with the {@link #quorumRefusal}, if there is one. */
   default void requireQuorum() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.Voters;
 import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
@@ -26,10 +27,12 @@ import org.junit.jupiter.api.Test;
 class CommanderTasksTest {
   private static final String SELF = "a@h";
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final TopologySnapshot NO_COMMANDER =
+      new TopologySnapshot(SELF, Quorum.ONE, null, 0, new long[0], List.of(), 1, true, Voters.NONE);
 
   private final List<String> log = new ArrayList<>();
   private long nowNanos = 7 * SECOND;
-  private TopologySnapshot topology = TopologySnapshot.empty(SELF, Quorum.ONE);
+  private TopologySnapshot topology = NO_COMMANDER;
 
   /** Runs tasks immediately on this thread. */
   private final CommanderTasks tasks =
@@ -46,12 +49,13 @@ class CommanderTasksTest {
             votesUntilNanos,
             List.of(),
             1,
-            true);
+            true,
+            Voters.NONE);
     tasks.update();
   }
 
   private void follow() {
-    topology = TopologySnapshot.empty(SELF, Quorum.ONE);
+    topology = NO_COMMANDER;
     tasks.update();
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.Voters;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.TopologySnapshot;
 import java.util.List;
@@ -94,7 +95,8 @@ class StandbyClockTest {
             new long[0],
             List.of(),
             1,
-            true);
+            true,
+            Voters.NONE);
     PublishedTopology published = new PublishedTopology("a", true, snapshot, taken);
     machine.sleptMillis += 3_000;
     assertSame(snapshot, published.at(machine.now()));

@@ -39,7 +39,13 @@ class MessageCodecTest {
       Map.of(
           "hello",
           new SessionMessage.Hello(
-              1795358138000000L, OptionalLong.of(1795358000000000L), "0.1.0", List.of()),
+              1795358138000000L,
+              OptionalLong.of(1795358000000000L),
+              "0.1.0",
+              List.of(),
+              "",
+              null,
+              null),
           "ping",
           new SessionMessage.Ping(42, 0),
           "pong",

@@ -126,11 +126,13 @@ class PeerInputTest {
     for (long millis : new long[] {0, 946_684_800_000L, 4_102_444_800_000L}) {
       Term hello =
           MessageCodec.encode(
-              new SessionMessage.Hello(millis * 1_000, OptionalLong.empty(), "1", List.of()));
+              new SessionMessage.Hello(
+                  millis * 1_000, OptionalLong.empty(), "1", List.of(), "", null, null));
       assertInstanceOf(MessageCodec.Known.class, MessageCodec.receive(hello, NOW_MILLIS));
       Term now =
           MessageCodec.encode(
-              new SessionMessage.Hello(NOW_MILLIS * 1_000, OptionalLong.empty(), "1", List.of()));
+              new SessionMessage.Hello(
+                  NOW_MILLIS * 1_000, OptionalLong.empty(), "1", List.of(), "", null, null));
       assertInstanceOf(MessageCodec.Known.class, MessageCodec.receive(now, millis));
     }
   }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A store for the commander's lease that all hosts of a {@link World} call, with its faults. */
-public final class LeaseServer {
+public final class LeaseServer implements Function<SimulatedProcess, LeasePort> {
   private static final long MOST_NANOS = 5_000_000;
   private static final long TIMEOUT_NANOS = 2_000_000_000;
 
@@ -81,7 +82,8 @@ public final class LeaseServer {
     return lease;
   }
 
-  LeasePort portOf(SimulatedProcess process) {
+  @Override
+  public LeasePort apply(SimulatedProcess process) {
     return new LeasePort() {
       @Override
       public String name() {

@@ -11,7 +11,7 @@ import java.time.Duration;
  * Bugs that the test kit plants into every node, to show that the checks find them. They change the
  * messages that a node receives and sends, so the nodes still run the production code.
  */
-public enum ElectionBug {
+public enum ElectionBug implements Tampering {
   NONE,
 
   /** A voter that has just started votes at once, as if it had been running for a while. */
@@ -30,23 +30,15 @@ public enum ElectionBug {
 
   private static final long LONGER_THAN_A_LEASE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** Passes the first input to a new process. */
-  void begin(SimulatedProcess process) {
-    process.input(
-        CoreInput.TIMER,
-        (core, now) ->
-            core.handle(
-                this == RECOVERY_SKIPPED
-                    ? new Now(now.nanos() - LONGER_THAN_A_LEASE_NANOS, now.epochMillis())
-                    : now,
-                (self, then) -> {
-                  self.topology().handleDiscoveryStarted(then);
-                  self.advance(then);
-                }));
+  @Override
+  public Now startOf(Now now) {
+    return this == RECOVERY_SKIPPED
+        ? new Now(now.nanos() - LONGER_THAN_A_LEASE_NANOS, now.epochMillis())
+        : now;
   }
 
-  /** Returns the message that a process sends instead of {@code message}. */
-  Message sent(SimulatedProcess from, String to, Message message) {
+  @Override
+  public Message sent(SimulatedProcess from, String to, Message message) {
     if (this == VOTE_FORGOTTEN && message instanceof VoteMessage.Denied refusal) {
       return new VoteMessage.Granted(refusal.term(), refusal.number(), 0, 0, 0);
     } else if (this == LEASE_IGNORED
