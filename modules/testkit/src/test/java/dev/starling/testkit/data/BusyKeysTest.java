@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.LockException;
 import dev.starling.swarm.Transaction;
 import dev.starling.testkit.support.ThreeVoters;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,25 @@ class BusyKeysTest extends ThreeVoters {
             });
   }
 
+  /** A turn for the other key, or a second conflict, would cost a further round trip. */
+  @ParameterizedTest
+  @ValueSource(strings = {"entry", "work"})
+  void afterAConflictOnlyTheBusyKeyTakesATurn(String own) {
+    List<Integer> numbers = new ArrayList<>();
+    swarm.nodes().forEach(node -> raiseForEver(node, own + node, numbers));
+    swarm.advance(ofSeconds(4));
+    assertTrue(numbers.size() >= 97, numbers.size() + " calls");
+  }
+
+  private void raiseForEver(String node, String own, List<Integer> numbers) {
+    var _ =
+        begin(node, tx -> raise(tx, node, own) + raise(tx, node, "n"))
+            .thenAccept(sum -> {
+              numbers.add(sum);
+              raiseForEver(node, own, numbers);
+            });
+  }
+
   @Test
   void anExceptionThatRestsOnAWriteWhichFailsDoesNotPass() {
     List<Integer> seen = new ArrayList<>();
@@ -183,6 +203,78 @@ class BusyKeysTest extends ThreeVoters {
     assertEquals(LockException.Reason.FULL, assertInstanceOf(LockException.class, why).reason());
     assertEquals(0, before);
     assertNumbered(flood);
+  }
+
+  /** All of them meet a conflict twice, and then ask for their own key and the setting. */
+  @ParameterizedTest
+  @ValueSource(strings = {"entry", "work"})
+  @Tag("full")
+  void thoseThatWaitForOneKeyLeavePlacesToOthers(String entries) {
+    List<CompletableFuture<Integer>> flood = new ArrayList<>();
+    map("c")
+        .update(
+            "setting",
+            _ -> {
+              for (int i = 0; i < 600; i++) {
+                String own = entries + i;
+                flood.add(
+                    begin("b", tx -> tx.get(map("b"), "setting").orElse(0) + raise(tx, "b", own)));
+              }
+              swarm.advance(ofMillis(500));
+              var rival = begin("a", tx -> raise(tx, "a", "x") + raise(tx, "a", "y"));
+              swarm.advance(ofMillis(25));
+              var quiet = begin("b", tx -> raise(tx, "b", "x") + raise(tx, "b", "y"));
+              swarm.advance(ofMillis(200));
+              assertEquals(List.of(2, 4), List.of(rival.getNow(0), quiet.getNow(0)));
+              return 10;
+            });
+
+    flood.forEach(call -> assertEquals(11, await(call)));
+  }
+
+  /** The leader answers the repeated request for the key with a second turn. */
+  @Test
+  void anUpdateGetsNoTurnThatIsOlderThanATransactionBeforeIt() {
+    for (int millis = 1; millis < 20; millis += 3) {
+      int before = map("a").update("n", old -> old.orElse(0));
+      swarm.advance(ofSeconds(1));
+      var first = map("a").async().update("n", Optional::orElseThrow);
+      swarm.advance(ofMillis(millis));
+      var second = begin("a", tx -> raise(tx, "a", "n"));
+      int last =
+          map("a")
+              .update(
+                  "n",
+                  old -> {
+                    swarm.advance(ofMillis(100));
+                    return old.orElseThrow() + 1;
+                  });
+
+      assertEquals(
+          List.of(before, before + 1, before + 2), List.of(await(first), await(second), last));
+    }
+  }
+
+  @Test
+  void aFinishedRunKeepsNoOldStoreInMemory() {
+    List<WeakReference<?>> stores = new ArrayList<>();
+    var rival = map("a").async().putIfAbsent("n", 10);
+    swarm.advance(ofMillis(25));
+    var reader =
+        begin(
+            "b",
+            tx -> {
+              stores.add(new WeakReference<>(swarm.node("b").overlay().snapshot().store()));
+              return tx.get(map("b"), "n").orElse(0);
+            });
+    assertEquals(Optional.empty(), await(rival));
+    assertEquals(10, await(reader));
+    await(map("b").put("later", 1));
+    swarm.advance(ofSeconds(1));
+
+    System.gc();
+    assertEquals(2, stores.size());
+    assertTrue(stores.getLast().refersTo(null));
   }
 
   @Test

@@ -77,6 +77,9 @@ final class Line {
   /** Whether a transaction has had this turn. Its write may fail, so no update builds on it. */
   private boolean servesOnlyTransactions;
 
+  /** A turn that was asked for before this call may lack a write that was sent without a turn. */
+  private long passedId;
+
   Line(OverlayKey key) {
     this.key = key;
   }
@@ -85,7 +88,7 @@ final class Line {
   void begin(Now now, AtomicMessage.Reply grant, long lengthNanos) {
     turn = grant.turn();
     value = grant.value();
-    covered = grant.id();
+    covered = grant.id() < passedId ? 0 : grant.id();
     writes = 0;
     writtenBytes = 0;
     taken = false;
@@ -93,8 +96,13 @@ final class Line {
     endNanos = now.nanos() + lengthNanos;
   }
 
-  /** The transaction that runs leaves this value to the next one. */
-  void handleTransaction(Value.@Nullable Dictionary after) {
+  /**
+   * The transaction that runs leaves this value to the next one.
+   *
+   * @param lastId that of the last call of this node, which may be its write
+   */
+  void handleTransaction(Value.@Nullable Dictionary after, long lastId) {
+    passedId = placed ? passedId : lastId;
     value = after;
     writes++;
     servesOnlyTransactions = true;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,6 +152,20 @@ public final class OpenTransaction {
     return common.isEmpty() ? ascending : common.stream().sorted().toList();
   }
 
+  /**
+   * Each turn from the leader costs a round trip, so after its first conflict it asks only for the
+   * likely cause. Those that have followed one write, and failed together, then share that turn.
+   */
+  private List<OverlayKey> chooseContested() {
+    Stream<OverlayKey> written = parts.stream().filter(Step::changes).map(Step::key);
+    return keys.stream()
+        .filter(followed::contains)
+        .findFirst()
+        .or(() -> written.filter(client.own::wasBehind).findFirst())
+        .map(List::of)
+        .orElse(keys);
+  }
+
   private List<Turn> turnsFromLeader() {
     return turns.values().stream().filter(turn -> turn.isFromLeader).toList();
   }
@@ -182,9 +197,8 @@ public final class OpenTransaction {
     if (conflicts == 0) {
       takeNextTurn(now);
     } else if (hasTime(now)) {
-      // Those that have failed together share one turn. One for each would cost a round trip.
-      List<OverlayKey> shared = keys.stream().filter(followed::contains).limit(1).toList();
-      contested = conflicts > 1 || shared.isEmpty() ? keys : shared;
+      contested = conflicts > 1 ? keys : chooseContested();
+      keys = Stream.concat(keys.stream(), contested.stream()).distinct().sorted().toList();
       places = new Places();
       if (client.park(now, places, call.waitEndNanos - now.nanos())) {
         client.room.request(places, contested);
@@ -319,6 +333,7 @@ public final class OpenTransaction {
     @Override
     protected void granted(Value.@Nullable Dictionary none) {
       then(now -> {
+        contested = client.room.keysOf(this);
         client.giveBack(now, this, null);
         takeNextTurn(now);
       });
@@ -355,6 +370,9 @@ public final class OpenTransaction {
       value = present;
       wasGranted = true;
       isFromLeader = client.isPlaced(this);
+      if (isFromLeader) {
+        client.own.noteTurn(key, present);
+      }
       then(OpenTransaction.this::takeNextTurn);
     }
 

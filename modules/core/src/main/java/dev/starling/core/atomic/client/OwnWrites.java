@@ -7,10 +7,13 @@ import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.slice.NameMap;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +25,19 @@ import org.jspecify.annotations.Nullable;
  * each of which has found all that it had read.</b>
  */
 final class OwnWrites {
+  private static final int MAX_BEHIND = 64;
+
   private final TacticalOverlay overlay;
   private final Map<OpenTransaction, List<Step>> open = new LinkedHashMap<>();
 
   /** The last part that changes each key, by its id. */
   private NameMap<Step> ahead = NameMap.empty();
 
-  /** The store for which {@link #ahead} is exact; null if there is none. */
-  private @Nullable CausalStore<OverlayKey, Value.Dictionary> base;
+  /** The version of the store for which {@link #ahead} is exact; null if there is none. */
+  private @Nullable VersionVector base;
+
+  /** The latest keys whose last turn has brought a value that this node lacked. */
+  private final SequencedSet<OverlayKey> behind = new LinkedHashSet<>();
 
   OwnWrites(TacticalOverlay overlay) {
     this.overlay = overlay;
@@ -38,8 +46,8 @@ final class OwnWrites {
   /** Returns the entries that the leader will probably have. Any thread may read them later. */
   Function<OverlayKey, Value.@Nullable Dictionary> state() {
     var store = overlay.snapshot().store();
-    if (base == null || !base.vector().equals(store.vector())) {
-      base = store;
+    if (!store.vector().equals(base)) {
+      base = store.vector();
       ahead = NameMap.empty();
       open.values().forEach(this::anticipate);
     }
@@ -61,6 +69,21 @@ final class OwnWrites {
   /** Returns whether a key still has the value that was read, as far as this node can tell. */
   boolean holds(Step part) {
     return Objects.equals(part.read(), entry(ahead, overlay.snapshot().store(), part.key()));
+  }
+
+  /** The leader has given the turn of a key with this value. */
+  void noteTurn(OverlayKey key, Value.@Nullable Dictionary value) {
+    behind.remove(key);
+    if (!holds(Step.part(key, value, null))) {
+      behind.add(key);
+    }
+    if (behind.size() > MAX_BEHIND) {
+      behind.removeFirst();
+    }
+  }
+
+  boolean wasBehind(OverlayKey key) {
+    return behind.contains(key);
   }
 
   void add(OpenTransaction by, List<Step> parts) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 
 /**
@@ -17,13 +18,15 @@ final class TurnRoom {
   /** The others remain for calls of one key. */
   private static final int PLACES = AtomicMessage.MAX_PLACES / 2;
 
+  private static final int BUSY_USERS = 8;
+
   private final Map<AtomicCall, List<OverlayKey>> reserved = new HashMap<>();
   private final SequencedMap<AtomicCall, List<OverlayKey>> waiting = new LinkedHashMap<>();
 
   /** How many calls have reserved each place. */
   private final Map<OverlayKey, Integer> users = new HashMap<>();
 
-  /** The call is {@linkplain AtomicCall#granted granted} when each key has a place. */
+  /** The call is {@linkplain AtomicCall#granted granted} when it has its places. */
   void request(AtomicCall call, List<OverlayKey> keys) {
     waiting.put(call, keys);
     grant();
@@ -38,12 +41,28 @@ final class TurnRoom {
     grant();
   }
 
+  /** Returns the keys for which a call that was granted has places. */
+  List<OverlayKey> keysOf(AtomicCall call) {
+    return Objects.requireNonNull(reserved.get(call));
+  }
+
   private void grant() {
-    while (!waiting.isEmpty() && users.size() + waiting.firstEntry().getValue().size() <= PLACES) {
-      var next = waiting.pollFirstEntry();
-      next.getValue().forEach(key -> users.merge(key, 1, Integer::sum));
-      reserved.put(next.getKey(), next.getValue());
-      next.getKey().granted(null);
+    while (!waiting.isEmpty()) {
+      List<OverlayKey> keys = narrow(waiting.firstEntry().getValue());
+      if (users.size() + keys.size() > PLACES) {
+        return;
+      }
+      AtomicCall next = waiting.pollFirstEntry().getKey();
+      keys.forEach(key -> users.merge(key, 1, Integer::sum));
+      reserved.put(next, keys);
+      next.granted(null);
     }
+  }
+
+  /** The further keys of those that wait for a busy one must not take the last half. */
+  private List<OverlayKey> narrow(List<OverlayKey> keys) {
+    List<OverlayKey> busy =
+        keys.stream().filter(key -> users.getOrDefault(key, 0) >= BUSY_USERS).toList();
+    return busy.isEmpty() || users.size() < PLACES / 2 ? keys : busy;
   }
 }
