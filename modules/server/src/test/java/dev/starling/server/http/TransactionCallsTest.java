@@ -14,8 +14,10 @@ import dev.starling.testkit.support.Await;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -135,6 +137,40 @@ class TransactionCallsTest {
       }
       seen = Api.MAPPER.readTree(answer.body()).at("/if/0");
     }
+  }
+
+  /** Each body takes eight places, so 64 of them have the share of their key. */
+  @Test
+  void aKeyThatIsStuckHasItsShareOfThePlacesAndHoldsUpNoOtherKey() throws Exception {
+    String body = json("{'put':[{'map':'m','key':'%s','value':'" + "x".repeat(60_000) + "'}]}");
+    var begun = new CompletableFuture<Boolean>();
+    var release = new CompletableFuture<String>();
+    var update =
+        CompletableFuture.runAsync(
+            () ->
+                node.swarm
+                    .map("m", String.class, String.class)
+                    .update("stuck", _ -> begun.complete(true) ? release.join() : ""),
+            Thread::startVirtualThread);
+    begun.join();
+    var flood =
+        IntStream.range(0, 70).mapToObj(_ -> node.start(POST, body.formatted("stuck"))).toList();
+    try {
+      Await.until("six are refused", () -> flood.stream().filter(Future::isDone).count() >= 6);
+      Await.until(
+          "another key is served",
+          () -> node.start(POST, body.formatted("other")).join().statusCode() == 200);
+      assertFalse(flood.stream().allMatch(Future::isDone));
+      for (var call : flood.stream().filter(Future::isDone).toList()) {
+        assertEquals(503, call.join().statusCode());
+        assertEquals(Optional.of("1"), call.join().headers().firstValue("Retry-After"));
+      }
+    } finally {
+      release.complete("free");
+    }
+    update.join();
+    flood.forEach(CompletableFuture::join);
+    node.call(200, POST, body.formatted("stuck"));
   }
 
   @Test

@@ -55,9 +55,9 @@ final class TransactionBody {
   final List<SharedKey> gets;
   final List<Put> puts;
   final List<SharedKey> removals;
+  final Set<SharedKey> keys = new HashSet<>();
 
   private final Map<Value, Value> body;
-  private final Set<SharedKey> keys = new HashSet<>();
 
   /** Throws an {@link ApiError} if the body is not usable. */
   TransactionBody(Exchange exchange) {

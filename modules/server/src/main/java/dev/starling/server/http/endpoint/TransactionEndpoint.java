@@ -71,6 +71,8 @@ record TransactionEndpoint(NodeHandle node, LocksEndpoint locks) implements Endp
   public void handle(Exchange exchange) {
     Swarm swarm = node.swarm();
     TransactionBody body = new TransactionBody(exchange);
+    exchange.countFor(
+        body.keys.stream().map(it -> "/api/v1/maps/" + it.collection() + "/" + it.key()).toList());
     WriteAck ack = WriteAck.of(exchange);
     Duration ttl = SharedEndpoint.ttl(exchange);
     UnaryOperator<SharedMap<String, Value>> owning = locks.owning(exchange);

@@ -50,6 +50,8 @@ public final class RequestWorkers {
 
   private static final String MAPS = "/api/v1/maps/";
   private static final String BUSY = "Too many concurrent requests; try again.";
+  private static final String CROWDED =
+      "Too many requests wait for this key or lock, or on this node; try again.";
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
 
@@ -82,6 +84,30 @@ public final class RequestWorkers {
           new SynchronousQueue<>(),
           new DefaultThreadFactory("http", true),
           (task, _) -> virtualThreads.execute(task));
+
+  /** The places of one call. They count for its path, until its body has named the keys. */
+  private static final class CallPlaces {
+    private final FairPlaces<String> free;
+    private final int bytes;
+    private List<String> queues = List.of();
+
+    CallPlaces(FairPlaces<String> free, int bytes) {
+      this.free = free;
+      this.bytes = bytes;
+    }
+
+    synchronized boolean moveTo(List<String> next) {
+      release();
+      queues = free.tryTake(next, bytes) ? next : List.of();
+      return !queues.isEmpty();
+    }
+
+    synchronized void release() {
+      if (!queues.isEmpty()) {
+        free.release(queues, bytes);
+      }
+    }
+  }
 
   /**
    * Creates the threads when they are needed.
@@ -127,13 +153,16 @@ public final class RequestWorkers {
   }
 
   private void handleCall(Exchange exchange, FairPlaces<String> free, Executor executor) {
-    String queue = exchange.path();
-    int bytes = exchange.bodyBytes(MAX_VALUE_BYTES);
-    if (free.tryTake(queue, bytes)) {
-      exchange.markAsCall();
-      run(exchange, executor, () -> free.release(queue, bytes));
+    CallPlaces taken = new CallPlaces(free, exchange.bodyBytes(MAX_VALUE_BYTES));
+    if (taken.moveTo(List.of(exchange.path()))) {
+      exchange.markAsCall(keys -> {
+        if (!taken.moveTo(keys)) {
+          throw refusal(exchange, CROWDED);
+        }
+      });
+      run(exchange, executor, taken::release);
     } else {
-      refuse(exchange, "Too many requests wait for this key or lock, or on this node; try again.");
+      refuse(exchange, CROWDED);
     }
   }
 
@@ -197,9 +226,13 @@ public final class RequestWorkers {
   }
 
   private void refuse(Exchange exchange, String why) {
+    var unused = exchange.fail(refusal(exchange, why));
+  }
+
+  private ApiError refusal(Exchange exchange, String why) {
     limits.increment(Limit.REQUESTS);
-    ApiError busy = new ApiError(HttpStatus.SERVICE_UNAVAILABLE, why);
-    var unused = exchange.header("Retry-After", "1").fail(busy);
+    exchange.header("Retry-After", "1");
+    return new ApiError(HttpStatus.SERVICE_UNAVAILABLE, why);
   }
 
   /** Runs a task that is repeated anyway, unless its last run has not ended. */

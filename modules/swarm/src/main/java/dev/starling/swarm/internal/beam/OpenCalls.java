@@ -127,7 +127,7 @@ public final class OpenCalls implements ProcessHandler {
     expectAnswer(peer, answerBytes);
     Runnable release =
         () -> {
-          keys.forEach(key -> places.release(key, bytes));
+          keys.forEach(key -> places.release(List.of(key), bytes));
           expectAnswer(peer, -answerBytes);
         };
     Reference monitor;
@@ -149,8 +149,8 @@ public final class OpenCalls implements ProcessHandler {
 
   private static boolean tryTakeAll(FairPlaces<Place> places, List<Place> keys, int bytes) {
     for (int i = 0; i < keys.size(); i++) {
-      if (!places.tryTake(keys.get(i), bytes)) {
-        keys.subList(0, i).forEach(taken -> places.release(taken, bytes));
+      if (!places.tryTake(List.of(keys.get(i)), bytes)) {
+        keys.subList(0, i).forEach(taken -> places.release(List.of(taken), bytes));
         return false;
       }
     }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.host;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,23 +22,28 @@ public final class FairPlaces<Q> {
     this.free = size;
   }
 
-  /** Takes the places of a request that holds so many bytes, unless its queue has its share. */
-  public synchronized boolean tryTake(Q queue, int bytes) {
-    if (byQueue.getOrDefault(queue, 0) >= free) {
+  /**
+   * Takes the places of a request that holds so many bytes, unless one of its queues has its share.
+   * They count for each queue.
+   */
+  public synchronized boolean tryTake(List<Q> queues, int bytes) {
+    if (queues.stream().anyMatch(queue -> byQueue.getOrDefault(queue, 0) >= free)) {
       return false;
     }
-    change(queue, placesFor(bytes));
+    change(queues, placesFor(bytes));
     return true;
   }
 
   /** Gives back what {@link #tryTake} has taken with these arguments. */
-  public synchronized void release(Q queue, int bytes) {
-    change(queue, -placesFor(bytes));
+  public synchronized void release(List<Q> queues, int bytes) {
+    change(queues, -placesFor(bytes));
   }
 
-  private void change(Q queue, int places) {
+  private void change(List<Q> queues, int places) {
     free -= places;
-    byQueue.merge(queue, places, (had, more) -> had + more == 0 ? null : had + more);
+    for (Q queue : queues) {
+      byQueue.merge(queue, places, (had, more) -> had + more == 0 ? null : had + more);
+    }
   }
 
   private static int placesFor(int bytes) {
