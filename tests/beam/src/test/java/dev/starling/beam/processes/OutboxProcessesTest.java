@@ -129,6 +129,23 @@ class OutboxProcessesTest {
     deliverDuringKills(1, yard, RELAY, () -> start(TRUCK, receiver, road, Ports.free(), RELAY));
   }
 
+  /** The last release gives a relay its batches in another form. */
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true", "false, false"})
+  @Tag("upgrade")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void aSenderOfTheLastReleaseUsesARelay(boolean relay, boolean receiver) throws Exception {
+    Epmd yard = keep(Epmd.start());
+    Epmd road = keep(Epmd.start());
+    int port = Ports.free();
+    keep(EpmdEntry.register(road.port(), "relay", port, false));
+    start(RELAY, relay, yard, port, BASE);
+    start(TRUCK, receiver, road, Ports.free(), RELAY);
+    StarlingProcess base = startBase(System.getProperty("starling.previous"), yard, RELAY);
+    send(base, ORDERS_PER_KILL);
+    assertAllHandledInOrder(base);
+  }
+
   @Test
   @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
