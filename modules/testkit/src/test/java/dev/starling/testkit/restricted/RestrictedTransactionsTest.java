@@ -1,5 +1,6 @@
 package dev.starling.testkit.restricted;
 
+import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -7,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.Rights;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.slice.Slices;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.support.RestrictedFleet;
 import java.util.HashSet;
@@ -120,6 +123,41 @@ class RestrictedTransactionsTest extends RestrictedFleet {
         int sum = map(TRUCK, "limits").entries().values().stream().mapToInt(this::amount).sum();
         assertEquals(1_000, sum, "round " + round);
       }
+    }
+    assertMap(bank.entries(), "limits", TRUCK);
+  }
+
+  /** Small slices stand for an import of many thousand keys, here for another leaf. */
+  @Test
+  void aTransactionIsWholeThatTheBaseLogsBehindAnImport() {
+    worldOf(swarm).setSlices(new Slices(1, 1));
+    rights = Rights.parse(
+        """
+        base@* all
+        truck1@fleet restricted read:maps/limits/*
+        truck2@fleet restricted read:maps/routes/*
+        unlisted refuse""");
+    start(A, TRUCK, "truck2@fleet");
+    swarm.link(A, TRUCK).roundTrip(ofMillis(20)).rate(1_000_000);
+    SharedMap<String, String> bank = map(A, "limits");
+    IntStream.range(0, KEYS).forEach(i -> bank.put("k" + i, "0 " + text(i, 4_000)));
+    assertTrue(swarm.advanceUntil(() -> map(TRUCK, "limits").size() > 5, ofSeconds(5)));
+    var _ = map(A, "routes").put("first", "The next round follows after 100 ms.");
+    swarm.advance(ofMillis(10));
+    IntStream.range(0, 3_000).forEach(i -> map(A, "routes").put("r" + i, "road"));
+    swarm.advance(ofMillis(20));
+    swarm
+        .node(A)
+        .transact(tx -> {
+          IntStream.range(0, KEYS)
+              .forEach(i -> tx.put(bank, "k" + i, (i == 0 ? 1 - KEYS : 1) + " " + text(-i, 4_000)));
+          return 0;
+        });
+    assertTrue(map(TRUCK, "limits").size() < KEYS / 2, "the turn is open");
+    for (int step = 0; step < 250; step++) {
+      swarm.advance(ofMillis(20));
+      int sum = map(TRUCK, "limits").entries().values().stream().mapToInt(this::amount).sum();
+      assertEquals(0, sum, "step " + step);
     }
     assertMap(bank.entries(), "limits", TRUCK);
   }

@@ -148,7 +148,11 @@ final class ChangeLog {
         turns > 0 && change.number <= turnsEnd ? positions.lowerKey(change.number) : null;
     Change earlier = change.earlier;
     return position != null
-        && (earlier == null || earlier.number <= position || earlier.sentEarly > 0);
+        && (earlier == null
+            || earlier.number <= position
+            || earlier.sentEarly > 0
+            // A turn sends removals first, and has passed over one that a value has followed.
+            || (earlier.isRemoval() && !change.isRemoval()));
   }
 
   /** Drops some of the oldest changes, if all readers have them or the log is too long. */

@@ -143,7 +143,7 @@ final class FeedRounds implements Timed {
     if (feed == null || !host.isCurrent(node)) {
       return null;
     }
-    return turns.poll(now, feed, stored, storedRound, maxBytes);
+    return turns.poll(now, feed, stored, phase != Phase.LOGGING, storedRound, maxBytes);
   }
 
   @Override

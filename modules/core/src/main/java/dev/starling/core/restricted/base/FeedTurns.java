@@ -82,6 +82,7 @@ final class FeedTurns {
       Now now,
       ServedFeed feed,
       CausalStore<OverlayKey, Value.Dictionary> store,
+      boolean isLogged,
       long round,
       int maxBytes) {
     if (!feed.hasWork()) {
@@ -91,7 +92,7 @@ final class FeedTurns {
       return null;
     }
     slice.spend(Slice.LEAF);
-    Message message = feed.poll(now, store, round, maxBytes, slice);
+    Message message = feed.poll(now, store, isLogged, round, maxBytes, slice);
     called = slice.left() > shareEnd ? called : null;
     schedule(feed);
     if (message == null && feed.hasWork()) {

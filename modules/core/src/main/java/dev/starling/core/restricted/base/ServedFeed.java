@@ -244,16 +244,19 @@ final class ServedFeed {
   /**
    * Returns the next values of a stored round. Changes and a comparison share each message. Returns
    * null if the keys that one call may look at have brought nothing to send.
+   *
+   * @param isLogged false if the store may have transactions of which the logs do not tell yet
    */
   FeedMessage.@Nullable Values poll(
       Now now,
       CausalStore<OverlayKey, Value.Dictionary> store,
+      boolean isLogged,
       long round,
       int maxBytes,
       Slice slice) {
     Batch changed = new Batch(maxBytes);
     dropBasisIfLate(now);
-    Basis turn = holdsNextTurn() ? basis : null;
+    Basis turn = holdsNextTurn() || !isLogged ? basis : null;
     changes.poll(
         slice,
         /* sendsLatest= */ turn == null,

@@ -69,6 +69,24 @@ class LogReaderTest {
     }
   }
 
+  /** The turn of another reader keeps the removal in the log. The put may be of a transaction. */
+  @Test
+  void aKeyThatWasRemovedAndPutStaysInItsTurnWhenItChangesAgain() {
+    LogReader slow = new LogReader("slow", logs, List.of(common));
+    write(common, "a", 600);
+    common.append(key("k0"), 0, 7);
+    slow.beginTurn(new Slice(Slices.DEFAULT));
+    write(common, "b", 600);
+    write(common, "k", 1);
+    reader.beginTurn(new Slice(Slices.DEFAULT));
+    List<String> sent = new ArrayList<>();
+    while (sent.isEmpty()) {
+      reader.poll(new Slice(Slices.DEFAULT), false, (key, _) -> sent.add(key.id()));
+    }
+    write(common, "k", 1);
+    assertEquals(1, rest(reader).stream().filter("k0"::equals).count());
+  }
+
   @Test
   void aKeyThatChangesDuringATurnKeepsItsPlaceAndIsSentOnce() {
     for (int i = 0; i < 2; i++) {
