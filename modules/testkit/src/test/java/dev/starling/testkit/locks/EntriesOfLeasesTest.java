@@ -132,6 +132,53 @@ class EntriesOfLeasesTest {
     assertTrue(lease.isCurrent());
   }
 
+  /** The other side has a leader after 30 s, in whose table the lease runs out 15 s later. */
+  @ParameterizedTest
+  @CsvSource({"take, 36", "take, 60", "plain, 36", "plain, 60"})
+  void aRemovalByTheProgramOnTheOtherSideOfASplitEndsNoLease(String how, int seconds) {
+    Lease lease = ownAndCutOffTheLeader();
+    swarm.advance(ofSeconds(34));
+    var _ = how.equals("plain") ? slots("b").remove("job") : slots("b").take("job");
+    swarm.advance(ofSeconds(seconds - 34));
+    swarm.healAll();
+    swarm.advance(ofSeconds(60));
+    assertEquals(0, slots("a").size());
+    assertTrue(lease.isCurrent());
+  }
+
+  @Test
+  void aLeaseEndsWhoseEntryTheNextHolderOnTheOtherSideHasReplaced() throws InterruptedException {
+    Lease lease = ownAndCutOffTheLeader();
+    Lease next = lock("b", "job").acquire(ofSeconds(90));
+    slots("b").ownedBy(next).update("job", _ -> 2);
+    next.close();
+    swarm.healAll();
+    swarm.advance(ofSeconds(60));
+    assertFalse(lease.isCurrent());
+  }
+
+  @Test
+  void releasedLeasesLeaveNoNotes() {
+    swarm = new VirtualSwarm(1, true, Quorum.ONE);
+    start(List.of("a", "b"));
+    for (String node : List.of("a", "b", "a", "b")) {
+      own(node, lock(node, "job")).close();
+    }
+    swarm.advance(ofSeconds(30));
+    var overlay = worldOf(swarm).requireProcess("a").core().overlay();
+    assertEquals(0, slots("a").size());
+    assertEquals(Set.of(), overlay.stamped().atomicEntries().receipts());
+  }
+
+  private Lease ownAndCutOffTheLeader() {
+    swarm = new VirtualSwarm(1, true, Quorum.ONE);
+    start(List.of("a", "b"));
+    Lease lease = own("a", lock("a", "job"));
+    swarm.advance(ofSeconds(1));
+    swarm.cut("a", "b");
+    return lease;
+  }
+
   @Test
   void aStopRemovesTheEntriesOfLeasesThatWereAskedToFinishAndKeepsTheirLocks() {
     start(List.of("a", "b", "c"));

@@ -2,13 +2,16 @@ package dev.starling.core.atomic.leader;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.leader.Proposal.Change;
 import dev.starling.core.overlay.ProposedWrites;
 import dev.starling.core.overlay.StampedWrites;
 import dev.starling.core.overlay.store.AtomicEntries;
+import dev.starling.core.overlay.store.StoredFields;
 import dev.starling.core.port.Now;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.Owner;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** The changes that a ballot has decided and not applied. It decides on the store plus these. */
 final class Unapplied {
   private static final Value.Dictionary TIP = Value.map(Map.of("tip", Value.of(1)));
+  private static final Value.Dictionary DISOWNED = StoredFields.pack("disowned");
 
   /** As the store chooses among concurrent writes. */
   private static final Comparator<Write<OverlayKey, Value.Dictionary>> NEWER =
@@ -48,12 +52,14 @@ final class Unapplied {
    * @param dots those of its writes, once all proposals are applied
    * @param present null if it is absent, or its life is over
    * @param isStale whether it still has an entry whose life is over
+   * @param ended the owner of that entry, if its lease has ended
    */
   record Found(
       OverlayKey key,
       List<Dot> dots,
       @Nullable Write<OverlayKey, Value.Dictionary> present,
-      boolean isStale) {}
+      boolean isStale,
+      @Nullable Owner ended) {}
 
   /** The next value of a key; null to remove it. */
   record Next(Found old, Value.@Nullable Dictionary value) {}
@@ -61,7 +67,7 @@ final class Unapplied {
   private final Replica writer;
   private final StampedWrites store;
   private final ProposedWrites applier;
-  private final LeasedWrites leased;
+  private final BallotParts parts;
   private final Map<OverlayKey, Latest> proposed = new HashMap<>();
 
   /** The changes that are in no proposal yet. Each key keeps its last value. */
@@ -86,7 +92,7 @@ final class Unapplied {
     this.stamp = stamp;
     this.store = parts.store();
     this.applier = parts.proposed();
-    this.leased = parts.leased();
+    this.parts = parts;
   }
 
   long stamp() {
@@ -138,11 +144,25 @@ final class Unapplied {
       Value.Dictionary value = change.value();
       Dot dot = new Dot(writer, counter + 1);
       return new Found(
-          key, dots, value == null ? null : new Write<>(dot, stamp, key, value), false);
+          key, dots, value == null ? null : new Write<>(dot, stamp, key, value), false, null);
     }
-    boolean isStale =
-        newest != null && (applier.hasExpired(now, newest) || leased.isOrphan(now, newest.value()));
-    return new Found(key, dots, isStale ? null : newest, isStale);
+    Owner ended =
+        newest != null && parts.leased().isOrphan(now, newest.value())
+            ? Owner.of(newest.value())
+            : null;
+    boolean isStale = ended != null || (newest != null && applier.hasExpired(now, newest));
+    return new Found(key, dots, isStale ? null : newest, isStale, ended);
+  }
+
+  /** An entry goes. Without voters, a rival may still renew its lease, so the holder learns why. */
+  void noteIfDisowned(Found old) {
+    Token lease = old.ended() == null || parts.mandate().hasLease() ? null : old.ended().token();
+    if (lease != null
+        && !(lease.term() == parts.term()
+            && parts.mandate().isFollowedBy(lease.node(), lease.term()))
+        && writes(AtomicEntries.disownedKey(lease)).isEmpty()) {
+      set(AtomicEntries.disownedKey(lease), DISOWNED);
+    }
   }
 
   /**
@@ -156,6 +176,7 @@ final class Unapplied {
     int moreKeys = 0;
     for (Next next : values) {
       Found old = next.old();
+      noteIfDisowned(old);
       Change change = Change.of(old.key(), old.dots(), next.value(), values.size());
       changes.add(change);
       var present = old.present();
@@ -177,7 +198,7 @@ final class Unapplied {
 
   private void check(Now now, List<Change> changes, long moreBytes, boolean addsKeys) {
     Map<OverlayKey, Value.Dictionary> written = HashMap.newHashMap(changes.size());
-    long listed = 0;
+    long listed = Math.max(0, listBytes - Proposal.FULL_LIST_BYTES); // Notes of this call.
     for (Change change : changes) {
       listed += change.listBytes();
       Value.Dictionary value = change.value();

@@ -6,7 +6,6 @@ import dev.starling.core.api.Value;
 import dev.starling.core.value.Owner;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
-import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -15,7 +14,6 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the entries that end with a lease. Each replica does, since it may become the leader. */
@@ -25,34 +23,10 @@ public final class OwnedEntries {
   /** The locks whose leases a leader must compare with its table. */
   private final SequencedSet<String> unchecked = new LinkedHashSet<>();
 
-  private ObjLongConsumer<Owner> taken = (_, _) -> {};
-
   OwnedEntries() {}
 
-  /**
-   * Reports each lease of this node that loses an entry together with changes of a leader.
-   *
-   * @param listener also gets the term of that leader
-   */
-  public void watchOwn(ObjLongConsumer<Owner> listener) {
-    taken = listener;
-  }
-
-  /** A lease of this node has lost an entry between two states of the store. */
-  void handleOwnTaken(Owner owner, VersionVector before, VersionVector after) {
-    after.forEachNewerThan(
-        before,
-        (writer, _, _) -> {
-          if (LeaderWriters.includes(writer)) {
-            taken.accept(owner, writer.incarnation() / Head.BALLOTS_OF_A_TERM);
-          }
-        });
-  }
-
-  /**
-   * The value that a key of a map shows has changed. Returns the lease that has lost it, if any.
-   */
-  @Nullable Owner update(
+  /** The value that a key of a map shows has changed. */
+  void update(
       OverlayKey key, Value.@Nullable Dictionary before, Value.@Nullable Dictionary after) {
     Owner was = isEmpty() ? null : Owner.of(before);
     Owner is = Owner.of(after);
@@ -71,7 +45,6 @@ public final class OwnedEntries {
           .add(key);
       unchecked.add(is.lock()); // It may have been decided just before the end of its lease.
     }
-    return Objects.equals(was, is) ? null : was;
   }
 
   /** Throws an {@link OverlayException} if a plain write would take the owner from an entry. */
