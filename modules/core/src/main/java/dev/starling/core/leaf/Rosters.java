@@ -115,6 +115,9 @@ public final class Rosters implements Protocol {
       visits.add(node);
       if (!peers.isLeaf()) {
         publisher.touch(node);
+        if (!leaves.contains(node) && !peers.isConnected(node)) {
+          changed(); // It may be a base, whose leaves count as soon as there is a path to it.
+        }
       }
     }
   }

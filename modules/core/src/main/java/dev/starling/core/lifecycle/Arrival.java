@@ -121,7 +121,7 @@ public final class Arrival {
       }
       case MEMBERS -> {
         unheard.removeIf(node -> !isAnswering(own, node));
-        yield !unheard.isEmpty() || own.lacksCommanderOfOthers();
+        yield !unheard.isEmpty() || introductions.lacksLeaves() || own.lacksCommanderOfOthers();
       }
       case PROPOSALS -> {
         unsettled.removeIf(each -> !overlay.copies().atomicEntries().hasProposal(each));
@@ -198,7 +198,9 @@ public final class Arrival {
       case LIST -> "this node does not know the other members yet";
       case MEMBERS ->
           unheard.isEmpty()
-              ? "this node has not heard from the commander yet"
+              ? introductions.lacksLeaves()
+                  ? "this node does not know all leaves yet"
+                  : "this node has not heard from the commander yet"
               : "this node has not heard from " + unheard.first() + " yet";
       case PROPOSALS -> "this node waits for a leader to show the results of the last atomic calls";
     };

@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
  * answers, relays or records must keep them healthy afterwards.
  */
 public final class Introductions implements PeerListener {
-  /** An answer within this time shows a network that takes all handshakes at once. */
+  /** An answer within this time shows a link that relays at once. */
   private static final long QUICK_NANOS = 100_000_000;
+
+  /** An answer within this time shows a network that takes all handshakes at once. */
+  private static final long WIDE_NANOS = 200_000_000;
 
   /** A slow link is measured for 5 s before it relays anything, and lists of links take longer. */
   private static final long SLOW_GRACE_NANOS = 15_000_000_000L;
@@ -63,6 +66,9 @@ public final class Introductions implements PeerListener {
   /** The members that the answer has called healthy. */
   private List<String> healthy = List.of();
 
+  /** The number of leaves that the answer has counted. */
+  private long leaves;
+
   /** Creates the part of a node that has asked nobody yet. */
   public Introductions(
       String self,
@@ -75,7 +81,7 @@ public final class Introductions implements PeerListener {
       CommsManager comms,
       ProtocolEffects effects) {
     this.self = self;
-    this.doubtNanos = 2 * downAfter.toNanos();
+    this.doubtNanos = 3 * downAfter.toNanos();
     this.sessions = sessions;
     this.monitor = monitor;
     this.connector = connector;
@@ -128,6 +134,11 @@ public final class Introductions implements PeerListener {
     return healthy;
   }
 
+  /** Returns whether rosters have brought fewer leaves so far than the answer has counted. */
+  boolean lacksLeaves() {
+    return answeredNanos != null && monitor.places().healthyLeaves() < leaves;
+  }
+
   /** Returns how long a dial takes on a path like that of the answer; 0 without an answer. */
   long dialNanos() {
     return answeredNanos == null ? 0 : DIAL_TRIPS * (answeredNanos - askedNanos);
@@ -149,6 +160,7 @@ public final class Introductions implements PeerListener {
       case JoinMessage.Ask _ -> answer(now, from);
       case JoinMessage.Members answer -> {
         if (from.equals(asked)) {
+          leaves = answer.leaves();
           handleAnswer(now, from, answer.members());
         }
       }
@@ -163,7 +175,7 @@ public final class Introductions implements PeerListener {
             .limit(JoinMessage.MAX_MEMBERS)
             .map(this::describe)
             .toList();
-    effects.send(to, new JoinMessage.Members(members));
+    effects.send(to, new JoinMessage.Members(members, monitor.places().healthyLeaves()));
   }
 
   /** A suspect that is only hearsay is left out, or one start after another could pass it on. */
@@ -222,7 +234,7 @@ public final class Introductions implements PeerListener {
     for (String node : nodes) {
       boolean isPlanned = connector.isCandidate(node);
       connector.handleReachable(now, node);
-      if (isQuick()) {
+      if (dialNanos() < DIAL_TRIPS * WIDE_NANOS) {
         connector.selection().delayFirstDial(now, node, 0);
       } else if (!isPlanned) {
         connector.selection().delayFirstDial(now, node, added++ / 2 * dialNanos());

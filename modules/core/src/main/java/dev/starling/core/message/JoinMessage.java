@@ -34,8 +34,12 @@ public sealed interface JoinMessage extends Message {
     public void check(MessageCheck check) {}
   }
 
-  /** The members that the sender knows to run, without leaves, itself and the receiver. */
-  record Members(List<Member> members) implements JoinMessage {
+  /**
+   * The members that the sender knows to run, without leaves, itself and the receiver.
+   *
+   * @param leaves how many healthy leaves it knows
+   */
+  record Members(List<Member> members, long leaves) implements JoinMessage {
     public Members {
       members = List.copyOf(members);
     }

@@ -119,6 +119,7 @@ public final class IndirectHealth {
     if (member != null && named.suspect()) {
       monitor.setStatus(now, member, NodeStatus.SUSPECT);
     } else if (member != null) {
+      member.isOnlyNamed = graceNanos > 0;
       member.silence.beginAt(now.nanos() + graceNanos);
       monitor.changed(member);
     }

@@ -1,5 +1,6 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.port.SwarmSize;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ public final class MemberPlaces {
     /** The one that has been down for longest comes first. */
     final Set<MonitoredNode> down = new LinkedHashSet<>();
 
+    final Set<MonitoredNode> suspect = new HashSet<>();
     long size;
   }
 
@@ -41,6 +43,10 @@ public final class MemberPlaces {
   public int live(boolean ofLeaves) {
     Pool pool = ofLeaves ? leaves : ordinary;
     return pool.holders.size() - pool.down.size();
+  }
+
+  public int healthyLeaves() {
+    return live(true) - leaves.suspect.size();
   }
 
   /** Returns whether a leaf has a place or would get one. */
@@ -71,13 +77,15 @@ public final class MemberPlaces {
     Pool pool = poolOf(member);
     pool.holders.remove(member.node);
     pool.down.remove(member);
+    pool.suspect.remove(member);
   }
 
   void handleStatus(MonitoredNode member) {
-    if (member.isDown()) {
-      poolOf(member).down.add(member);
-    } else {
-      poolOf(member).down.remove(member);
+    Pool pool = poolOf(member);
+    pool.down.remove(member);
+    pool.suspect.remove(member);
+    if (member.status() != NodeStatus.HEALTHY) {
+      (member.isDown() ? pool.down : pool.suspect).add(member);
     }
   }
 

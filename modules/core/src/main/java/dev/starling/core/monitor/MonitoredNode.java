@@ -34,6 +34,9 @@ final class MonitoredNode {
   final DeadlineQueue.Place place = new DeadlineQueue.Place();
   final MemberList.Position position = new MemberList.Position();
 
+  /** Whether a slow peer has named it at the start, and it has not answered this node since. */
+  boolean isOnlyNamed;
+
   private PeerKind kind;
   private NodeStatus status = NodeStatus.HEALTHY;
   private Contact contact = Contact.ANSWERING;
@@ -142,6 +145,7 @@ final class MonitoredNode {
     via = member;
     if (member == null) {
       address.handleReached();
+      isOnlyNamed = false;
     }
   }
 

@@ -572,8 +572,15 @@ public final class NodeMonitor implements PeerListener, Timed {
       declareDown(now, member, refusal);
       return;
     }
-    if (member.via() != null && member.status() == NodeStatus.SUSPECT) {
-      member.silence.allowForRelays(relayedDownAfterNanos);
+    String via = member.via();
+    if (via != null && member.status() == NodeStatus.SUSPECT) {
+      // The dials of a start can jam a radio before its pace is stretched, and no relay counts.
+      boolean isJammed =
+          member.isOnlyNamed
+              && membership.isReachable(via)
+              && !membership.hasAnsweredRecently(now, via);
+      member.silence.allowForRelays(
+          Math.max(relayedDownAfterNanos, isJammed ? 2 * deadlines.downAfterNanos : 0));
     }
     if (member.silence.untilDownNanos(now.nanos()) <= 0) {
       declareDown(now, member, DownReason.TIMEOUT);
@@ -686,9 +693,9 @@ public final class NodeMonitor implements PeerListener, Timed {
   void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status();
     member.become(now, to, () -> members.live(member.kind()) - growthInSilence(now, member));
+    places.handleStatus(member);
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
       countLive(now, member, true);
-      places.handleStatus(member);
       schedule.memberChanged(member);
     }
     emitStatus(now, member, from);

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -19,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A node joins a swarm over a link that its own handshakes fill. It lists only {@code n0}. */
 @Tag("slow")
 class RadioStartTest {
-  private final VirtualSwarm swarm = new VirtualSwarm(1, false);
+  private VirtualSwarm swarm = new VirtualSwarm(1, false);
 
   private void run(int count) {
     String[] members = IntStream.range(0, count).mapToObj(i -> "n" + i).toArray(String[]::new);
@@ -70,6 +73,38 @@ class RadioStartTest {
     swarm.node("new").awaitReady(ofSeconds(5));
 
     assertTrue(swarm.elapsed().minus(listed).toMillis() <= 1_100);
+  }
+
+  @Test
+  void itDialsAllMembersAtOnceOnAWideAreaNetwork() {
+    run(12);
+    swarm.link("new").roundTrip(ofMillis(150));
+    Duration before = swarm.elapsed();
+    swarm.start("new");
+
+    assertEquals(12, worldOf(swarm).requireProcess("new").connectedTo().size());
+    assertTrue(swarm.elapsed().minus(before).toMillis() <= 2_500);
+  }
+
+  @Test
+  void noMemberGoesDownWhileItsDialsJamASharedRadio() {
+    for (int seed = 1; seed <= 8; seed++) {
+      swarm = new VirtualSwarm(seed, false);
+      swarm.add("n0", "n1", "new");
+      swarm.channel("n0", "n1", "new").rate(9_600).roundTrip(ofMillis(200));
+      for (String node : List.of("n0", "n1", "new")) {
+        swarm.configure(node, it -> it.discovery("epmd", Map.of("hosts", "n0")));
+        swarm.advance(ofSeconds(node.equals("new") ? 20 : 0));
+        swarm.start(node);
+      }
+      List<SwarmEvent> events = new ArrayList<>();
+      swarm.node("new").subscribe(events::add);
+      swarm.advance(ofSeconds(90));
+
+      events.removeIf(event -> !(event instanceof SwarmEvent.NodeDown));
+      assertEquals(List.of(), events, "seed " + seed);
+      assertEquals(2, healthy(), "seed " + seed);
+    }
   }
 
   /** The host has answered once, so the dials that time out afterwards do not show it absent. */

@@ -134,18 +134,45 @@ class StartedNodeTest {
     return swarm.node(observer).monitor().health(node).orElseThrow().status();
   }
 
-  @Test
-  void itKnowsTheLeavesOfAnotherBase() {
-    run(_ -> {}, "a", "b");
+  private void runWithALeafOfB(int others) {
+    add(_ -> {}, IntStream.range(0, others).mapToObj(i -> "n" + i).toArray(String[]::new));
+    add(_ -> {}, "a", "b");
+    swarm.start(swarm.nodes().toArray(String[]::new));
+    swarm.advance(ofSeconds(15));
     swarm.add("truck");
     swarm.configure("truck", it -> it.leaf(true).discovery("epmd", Map.of("hosts", "b")));
     assertEquals(0, millisToStart("truck"));
     swarm.advance(ofSeconds(10));
-    add(_ -> {}, "new");
-    swarm.start("new");
+  }
 
-    assertEquals(NodeStatus.HEALTHY, status("new", "truck"));
-    assertOrderArrives("new", "truck");
+  /** The kit's own start takes steps of 100 ms, in which the rosters would arrive anyway. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 18, 43})
+  void itKnowsTheLeavesOfAnotherBase(int others) {
+    runWithALeafOfB(others);
+    for (String node : List.of("new1", "new2", "new3", "new4")) {
+      add(_ -> {}, node);
+      worldOf(swarm).start(node);
+      var lifecycle = worldOf(swarm).requireProcess(node).core().lifecycle();
+      for (int millis = 0; !lifecycle.knowsSwarm(); millis++) {
+        assertTrue(millis < 200, node);
+        swarm.advance(ofMillis(1));
+      }
+
+      assertEquals(NodeStatus.HEALTHY, status(node, "truck"));
+      assertOrderArrives(node, "truck");
+    }
+  }
+
+  @Test
+  void itDoesNotWaitForTheLeavesOfABaseThatHasEnded() {
+    runWithALeafOfB(0);
+    swarm.kill("b");
+    swarm.advance(ofSeconds(2));
+    add(_ -> {}, "new");
+
+    assertEquals(NodeStatus.SUSPECT, status("a", "truck"));
+    assertTrue(millisToStart("new") <= 100);
   }
 
   @Test

@@ -131,12 +131,14 @@ class RestrictedTransactionsTest extends RestrictedFleet {
   @Test
   void aTransactionIsWholeThatTheBaseLogsBehindAnImport() {
     worldOf(swarm).setSlices(new Slices(1, 1));
-    rights = Rights.parse(
-        """
-        base@* all
-        truck1@fleet restricted read:maps/limits/*
-        truck2@fleet restricted read:maps/routes/*
-        unlisted refuse""");
+    rights =
+        Rights.parse(
+            """
+            base@* all
+            truck1@fleet restricted read:maps/limits/*
+            truck2@fleet restricted read:maps/routes/*
+            unlisted refuse\
+            """);
     start(A, TRUCK, "truck2@fleet");
     swarm.link(A, TRUCK).roundTrip(ofMillis(20)).rate(1_000_000);
     SharedMap<String, String> bank = map(A, "limits");

@@ -26,8 +26,7 @@ public final class OwnedEntries {
   OwnedEntries() {}
 
   /** The value that a key of a map shows has changed. */
-  void update(
-      OverlayKey key, Value.@Nullable Dictionary before, Value.@Nullable Dictionary after) {
+  void update(OverlayKey key, Value.@Nullable Dictionary before, Value.@Nullable Dictionary after) {
     Owner was = isEmpty() ? null : Owner.of(before);
     Owner is = Owner.of(after);
     if (was != null && !was.equals(is) && byLock.containsKey(was.lock())) {

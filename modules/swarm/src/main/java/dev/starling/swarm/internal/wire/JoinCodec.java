@@ -23,10 +23,12 @@ final class JoinCodec {
           MessageType.of(
               JoinMessage.Members.class,
               "join_members",
-              (answer, out) ->
-                  out.put(
-                      MEMBERS,
-                      new ListTerm(answer.members().stream().map(JoinCodec::encode).toList())),
+              (answer, out) -> {
+                out.put("leaves", answer.leaves());
+                out.put(
+                    MEMBERS,
+                    new ListTerm(answer.members().stream().map(JoinCodec::encode).toList()));
+              },
               JoinCodec::members));
 
   private JoinCodec() {}
@@ -54,6 +56,6 @@ final class JoinCodec {
               FieldReader.integer("birth", member.get(4)),
               TopologyCodec.constant(Role.class, "role", member.get(5))));
     }
-    return new JoinMessage.Members(members);
+    return new JoinMessage.Members(members, in.integer("leaves"));
   }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class JoinCodecTest {
   private static JoinMessage members(int count, long creation) {
     return new JoinMessage.Members(
-        Collections.nCopies(
-            count, new JoinMessage.Member("a@h", creation, 5, false, 3, Role.AUTO)));
+        Collections.nCopies(count, new JoinMessage.Member("a@h", creation, 5, false, 3, Role.AUTO)),
+        2);
   }
 
   private static boolean isAccepted(JoinMessage message) {
