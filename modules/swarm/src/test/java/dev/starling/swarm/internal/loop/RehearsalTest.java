@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-class LeaderClassesTest {
+class RehearsalTest {
   @Test
-  void eachNameIsThatOfAClass() {
-    assertTrue(LeaderClasses.load());
+  void theFirstLeaderAndItsSuccessorEachConfirmACall() {
+    assertTrue(new Rehearsal().play());
   }
 }
