@@ -80,22 +80,28 @@ class AbandonedCallsTest extends ThreeVoters {
                     }));
   }
 
+  /** The election waits until c is resumed. */
+  private void beginStalledElection() {
+    swarm.stop("c");
+    swarm.kill("a");
+    swarm.advance(ofMillis(500));
+  }
+
   @Test
   void anInterruptedThreadWaitsASecondForALeader() {
-    swarm.kill("a");
-    swarm.advance(ofMillis(100));
+    beginStalledElection();
     assertEndsAfterASecond(LockException.class, () -> map("b").take("n"));
   }
 
   /** Returns the value of a token after its {@code take} has met an election and this treatment. */
   private Optional<Integer> tokenAfter(Consumer<CompletableFuture<Optional<Integer>>> treatment) {
     map("b").putIfAbsent("n", 1);
-    swarm.kill("a");
-    swarm.advance(ofMillis(500));
+    beginStalledElection();
     CompletableFuture<Optional<Integer>> take = map("b").async().take("n").toCompletableFuture();
     swarm.advance(ofSeconds(1));
     assertFalse(take.isDone());
     treatment.accept(take);
+    swarm.resume("c");
     swarm.advance(ofSeconds(15));
     return map("b").getLatest("n");
   }
