@@ -35,11 +35,19 @@ final class LifetimeRig {
 
   record Arrival(String topic, int number, long ageMillis) {}
 
-  final VirtualSwarm swarm = new VirtualSwarm(Long.getLong("starling.seed", 1), true);
+  final VirtualSwarm swarm;
   final List<Arrival> arrivals = new ArrayList<>();
   int sent;
   long missed;
   private final Random random = new Random(1);
+
+  LifetimeRig() {
+    this(Long.getLong("starling.seed", 1));
+  }
+
+  LifetimeRig(long seed) {
+    swarm = new VirtualSwarm(seed, true);
+  }
 
   VirtualLink start(Way way, int kilobits, int roundTripMillis) {
     swarm.add("a", "b");
