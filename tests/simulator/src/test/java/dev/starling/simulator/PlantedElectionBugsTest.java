@@ -29,7 +29,7 @@ class PlantedElectionBugsTest {
 
     /** A new process under the name of the commander ends its lease. */
     NAME_AS_IDENTITY(
-        5,
+        31,
         new Patch(
             "topology/QuorumElection",
             "learn(now, peer.voters());",
@@ -38,6 +38,7 @@ class PlantedElectionBugsTest {
             Vote last = voter.lastVote();
             if (last.node().equals(peer.node) && last.incarnation() != peer.incarnation()) {
               voter.handleReleased(last.node(), last.incarnation(), last.term());
+              voter.endDebt();
               state = new Searching();
             }
             """)),
