@@ -133,9 +133,11 @@ public final class StoredTerms {
     if (isOwnDisk) {
       startNanos = OptionalLong.of(now.nanos());
     }
+    if (!mayWrite || openWriters().isEmpty()) {
+      return;
+    }
     for (Replica writer : openWriters()) {
-      if (mayWrite
-          && isEarlierProcess(writer)
+      if (isEarlierProcess(writer)
           && note(Note.LAST, writer).isEmpty()
           && store.refusal(now) == null) {
         long last = isOwnDisk ? store.staged().vector().get(writer) : MessageCheck.MAX_COUNT;

@@ -45,7 +45,11 @@ public final class Deciding {
 
   /** Runs what a real node would run on another thread than that of a function. */
   public static void outside(Runnable task) {
-    ScopedValue.where(ENTERED, List.of()).run(task);
+    if (ENTERED.isBound()) {
+      ScopedValue.where(ENTERED, List.of()).run(task);
+    } else {
+      task.run();
+    }
   }
 
   long putTtlMillis() {
