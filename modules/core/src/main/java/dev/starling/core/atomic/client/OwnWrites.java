@@ -46,7 +46,7 @@ final class OwnWrites {
   /** Returns the entries that the leader will probably have. Any thread may read them later. */
   Function<OverlayKey, Value.@Nullable Dictionary> state() {
     var store = overlay.snapshot().store();
-    if (!store.vector().equals(base)) {
+    if (base == null || !store.vector().equals(base)) {
       base = store.vector();
       ahead = NameMap.empty();
       open.values().forEach(this::anticipate);
