@@ -37,6 +37,7 @@ class TlsPageTest {
     BLOCK
         .matcher(Files.readString(Path.of("..", "..", "docs", "operations", "tls.md")))
         .results()
+        .filter(block -> !block.group(2).startsWith("starling leaves")) // It needs a fleet.
         .forEach(block -> blocks.add(block.group(2).strip()));
 
     try (Shell certs = new Shell(next())) {
