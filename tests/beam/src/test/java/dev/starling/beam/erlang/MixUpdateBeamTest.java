@@ -757,6 +757,8 @@ class MixUpdateBeamTest {
         int victim = used.charAt(used.indexOf('@') - 1) - '0';
         elixir.eval("holder = T.hold(Voters, \"held\")");
         voters.get(victim).close();
+        // Until the client has seen the loss, too, it sends the write, whose outcome is unknown.
+        elixir.eval("T.await(fn -> Starling.Client.nodes(Voters)[%s] == nil end)".formatted(used));
         elixir.eval("T.await(fn -> %s not in Node.list(:connected) end)".formatted(used));
         checkError(":noconnection", "T.finish(holder, fn _ -> 100 end)");
         elixir.eval("progress.()");
